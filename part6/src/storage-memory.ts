@@ -70,7 +70,8 @@ export class MemoryStorage implements Storage {
   /** Treats an out-of-sequence record as corruption, just as FileStorage does. */
   private persist(record: StorageRecord): void {
     if (!this.durable.accepts(record)) {
-      throw new StorageError(`${JSON.stringify(record)} is out of sequence`)
+      const fields = Object.entries(record).map((field) => field.join(' '))
+      throw new StorageError(`the record (${fields.join(', ')}) is out of sequence`)
     }
     this.durable.add(record)
   }

@@ -267,10 +267,12 @@ const exactlyOnceInvariant: Invariant = {
         const originalIndex = executedAt.get(`${client}:${sequence}`) ?? index
         executedAt.set(`${client}:${sequence}`, originalIndex)
         if (originalIndex === index) return
-        return (
-          `server ${id} executed operation ${sequence} of client ${client} ` +
-          `at entry ${index}, but it was already executed at entry ${originalIndex}`
-        )
+        return {
+          message:
+            `server ${id} executed operation ${sequence} of client ${client} ` +
+            `at entry ${index}, but it was already executed at entry ${originalIndex}`,
+          evidence: [{ kind: 'apply', index: originalIndex }],
+        }
       },
     }
   },

@@ -132,6 +132,9 @@ test.each([
   ['{"op":"register"}', 'register'],
   ['{"op":', '{"op":'],
   [null, 'no-op'],
+  ['3.1'.padEnd(2000, '.'), '3.1… (2,000 characters)'],
+  [`{"op":"put","value":"${'x'.repeat(50)}"}`, 'put "x… (50 characters)"'],
+  ['set x 100000000000000', 'set x 100000000000000'],
 ])('the command %s reads %s', (command, text) => {
   expect(describeCommand(command)).toBe(text)
 })

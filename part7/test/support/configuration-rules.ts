@@ -81,7 +81,10 @@ const oneChangeAtATime: Invariant = {
     added({ id, now }, index, entry) {
       if (now.role !== 'Leader' || !configurationOf(entry)) return
       if (!hasConfigurationAfter(now, now.commitIndex, index - 1)) return
-      return `leader ${id} started a change at entry ${index} with another uncommitted`
+      return {
+        message: `leader ${id} started a change at entry ${index} with another uncommitted`,
+        evidence: [citeConfiguration(id, now, index)],
+      }
     },
   }),
 }
@@ -121,31 +124,32 @@ const latestConfigApplies: Invariant = {
       )
       return committed.get(Math.max(...compactedIndexes))
     }
-    const checkMembers = ({
-      id,
-      now,
-    }: {
-      readonly id: number
-      readonly now: ServerView
-    }) => {
+    const checkMembers = (
+      { id, now }: { readonly id: number; readonly now: ServerView },
+      isIncidental: boolean,
+    ) => {
       const { members } = now as MembersView
       const expected = expectedConfiguration(now)
       if (!expected || formatMembers(expected) === members.join(', ')) return
-      return (
-        `server ${id} uses the members ${members.join(', ') || '(none)'}, ` +
-        `but the latest configuration in its log is ${formatMembers(expected)}`
-      )
+      const source = citeConfiguration(id, now, now.lastIndex + 1)
+      return {
+        message:
+          `server ${id} uses the members ${members.join(', ') || '(none)'}, ` +
+          `but the latest configuration in its log is ${formatMembers(expected)}`,
+        evidence: isIncidental ? [source] : [],
+        isIncidental,
+      }
     }
     return {
       changed: (server) =>
-        server.now.role === 'Dead' ? undefined : checkMembers(server),
+        server.now.role === 'Dead' ? undefined : checkMembers(server, true),
       committed(_server, index, entry) {
         const configuration = configurationOf(entry)
         if (configuration) committed.set(index, configuration)
         return undefined
       },
-      elected: checkMembers,
-      removed: checkMembers,
+      elected: (server) => checkMembers(server, true),
+      removed: (server) => checkMembers(server, false),
     }
   },
 }
@@ -333,6 +337,16 @@ function configurationBefore(
     if (found) return found
   }
   return undefined
+}
+
+/** Where a server got its last configuration before `index`. */
+function citeConfiguration(server: number, view: ServerView, index: number) {
+  for (let at = index - 1; at >= view.firstIndex; at -= 1) {
+    const entry = view.entryAt(at)
+    if (entry && configurationOf(entry))
+      return { kind: 'append', server, index: at, term: entry.term } as const
+  }
+  return { kind: 'snapshot', server } as const
 }
 
 function hasMember({ members }: Configuration, id: number): boolean {

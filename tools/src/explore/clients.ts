@@ -125,6 +125,7 @@ export class ClientWorkload {
           'Every Request Is Answered',
           `the cluster has been healthy for ${RESPONSE_DEADLINE_MS / 1000} s, ` +
             `but server ${id} still has ${pendingAt(id)} pending client request(s)`,
+          { kind: 'unanswered', server: id },
         )
       }
       await simulation.sleep(POLL_MS)
@@ -138,12 +139,18 @@ export class ClientWorkload {
     if (!clients) return
     const environment = simulation.join()
     const operation = clients.draw(environment.random, 'last', 'last')
+    const since = simulation.clock.now()
     await simulation.until(clients.join(environment)(operation))
-    if (simulation.history.clients.rows.at(-1)?.type === 'ok') return
+    const { type, f = 'request' } = simulation.history.clients.rows.at(-1) ?? {}
+    if (type === 'ok') return
     throw new InvariantViolation(
       'Availability',
-      'all servers and links are healthy, but a client request failed: ' +
-        JSON.stringify(operation),
+      `all servers and links are healthy, but a client’s ${f} failed`,
+      {
+        kind: 'stall',
+        since,
+        missing: `client ${environment.id}’s ${f} was never done`,
+      },
     )
   }
 }

@@ -1,6 +1,7 @@
 /** Power-failure tests for a data directory that holds a log and its snapshots. */
 
 import { coverageGoal } from '../simulator/coverage.ts'
+import { withEvidence } from '../simulator/evidence.ts'
 import type { Random } from '../simulator/index.ts'
 import type { Position, SnapshotStorage } from '../simulator/part.ts'
 import { withFsOverrides } from './fs-hooks.ts'
@@ -90,10 +91,14 @@ export function runDirectoryScenario(
       }
     })
     if (disk.failedBefore === 'rmSync') coverCrashBeforeCompaction()
-    for (const files of disk.survivingStates()) {
-      withFsOverrides({ fsyncSync: () => {}, fdatasyncSync: () => {} }, () => {
-        inTempDirectory((copy) => runner.assertRecoverable(copy, files, openDirectory))
-      })
+    try {
+      for (const files of disk.survivingStates()) {
+        withFsOverrides({ fsyncSync: () => {}, fdatasyncSync: () => {} }, () => {
+          inTempDirectory((copy) => runner.assertRecoverable(copy, files, openDirectory))
+        })
+      }
+    } catch (error) {
+      throw withEvidence(error, { kind: 'file', steps: disk.describe() })
     }
     return completed
   })

@@ -51,6 +51,7 @@ export async function checkFrozenMinority(
   )
   const { rows } = simulation.history.clients
   const rowsBefore = rows.length
+  const since = simulation.clock.now()
   await simulation.until(
     clients.probe({ ...simulation.join(), servers }, CLIENT_TIMEOUT_MS),
   )
@@ -60,6 +61,7 @@ export async function checkFrozenMinority(
       'Availability',
       `only a minority is frozen (${frozen.map((id) => `server ${id}`).join(', ')}), ` +
         `but a client’s ${failed.f} got no answer within ${CLIENT_TIMEOUT_MS / 1000} s`,
+      { kind: 'stall', since, missing: `the ${failed.f} never got an answer` },
     )
   }
   for (const resume of resumeCallbacks) resume?.()

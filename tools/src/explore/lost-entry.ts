@@ -66,5 +66,11 @@ export async function checkLostEntry(
     'Bounded Work',
     `server ${follower} has lost its last entry, which caused ${sentAfterLoss} requests ` +
       `in ${WINDOW_MS} ms, up from ${baseline}`,
+    {
+      kind: 'stall',
+      since: simulation.clock.now() - WINDOW_MS,
+      missing: `the traffic to server ${follower} never died down`,
+      servers: [follower],
+    },
   )
 }

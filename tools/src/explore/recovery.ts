@@ -1,6 +1,6 @@
 import { endFault, getFaultKind } from '../simulator/faults/index.ts'
 import { InvariantViolation, type Rpc, type Simulation } from '../simulator/index.ts'
-import { CatchUpChecker } from './catch-up.ts'
+import { CatchUpChecker, citeLag } from './catch-up.ts'
 import type { ScheduledFault } from './schedule.ts'
 
 /** How often to check whether the cluster has recovered. */
@@ -77,10 +77,12 @@ export class Recovery {
    * timer left over from the fault phase may legitimately depose it.
    */
   private async awaitStability(): Promise<void> {
+    const since = this.simulation.clock.now()
     for (let attempt = 0; attempt < STABILITY_ATTEMPTS; attempt += 1) {
       const leadership = await this.awaitProgress()
       await this.simulation.sleep(HEARTBEAT_WAIT_MS)
       if (!this.stillLeads(leadership)) continue
+      const stableSince = this.simulation.clock.now()
       await this.simulation.sleep(STABLE_MS)
       if (this.stillLeads(leadership)) return
       const { leader, term } = leadership
@@ -89,12 +91,19 @@ export class Recovery {
         'Availability',
         `server ${leader} was leader of term ${term} in a healthy cluster, ` +
           `but within ${STABLE_MS} ms it is ${view.role} in term ${view.term}`,
+        { kind: 'timeout', since: stableSince },
+        {
+          kind: 'stall',
+          since: stableSince,
+          missing: `server ${leader} did not stay leader`,
+        },
       )
     }
     throw new InvariantViolation(
       'Availability',
       `all servers and links are healthy, but ${STABILITY_ATTEMPTS} leaders in a row ` +
         `did not last for ${HEARTBEAT_WAIT_MS} ms`,
+      { kind: 'stall', since, missing: 'no leader lasted' },
     )
   }
 
@@ -141,8 +150,9 @@ export class Recovery {
     const { simulation } = this
     const logLengths = simulation.ids.map((id) => simulation.view(id).lastIndex)
     const limitMs = RECOVERY_BASE_MS + RECOVERY_MS_PER_ENTRY * Math.max(...logLengths)
-    let deadline = simulation.clock.now() + limitMs
-    let probe = { leader: -1, term: -1, command: '' }
+    const since = simulation.clock.now()
+    let deadline = since + limitMs
+    let probe = { leader: -1, term: -1, command: '', since }
     while (simulation.clock.now() < deadline) {
       await simulation.sleep(POLL_MS)
       const members = this.reachableMembers()
@@ -151,7 +161,12 @@ export class Recovery {
       const { term } = simulation.view(leader)
       if (probe.leader !== leader || probe.term !== term) {
         this.commandCount += 1
-        probe = { leader, term, command: `last ${this.commandCount}` }
+        probe = {
+          leader,
+          term,
+          command: `last ${this.commandCount}`,
+          since: simulation.clock.now(),
+        }
         if (simulation.part.transport === 'stream') {
           this.catchUp = new CatchUpChecker(simulation, leader, members)
           deadline = Math.max(deadline, this.catchUp.endsAt + POLL_MS)
@@ -164,9 +179,16 @@ export class Recovery {
         return probe
       }
     }
+    const members = this.reachableMembers()
+    const leader = this.soleLeader(members)
+    const missing =
+      'no leader was followed by all connected servers long enough to make progress'
     throw new InvariantViolation(
       'Availability',
-      this.describeStall(this.reachableMembers(), limitMs),
+      this.describeStall(members, limitMs),
+      leader === null || leader !== probe.leader
+        ? { kind: 'stall', since, missing, servers: members }
+        : citeLag(simulation, leader, members, probe.since),
     )
   }
 

@@ -10,7 +10,7 @@ import { hadToBeKilled, TERMINATION_INVARIANT } from './explorer.ts'
 import { loadPart } from './load.ts'
 import type { Schedule } from './schedule.ts'
 import { shrink } from './shrink.ts'
-import { caseFileName, logCase, writeHistoryDiagram, writeTimeline } from './timeline.ts'
+import { caseFileName, logCase, writeTimeline } from './timeline.ts'
 import type { FailingSeed } from './worker.ts'
 
 /** A seed that violated an invariant, with everything needed to report it. */
@@ -67,13 +67,11 @@ async function saveWithTimeline(
   const file = join(outDir, `${name}.json`)
   await saveCase(file, failingCase)
   const log = join(outDir, `${name}.log`)
-  const { seen, stack = '' } = await logCase(part, failingCase, log, replayCommand)
+  const { picture, stack = '' } = await logCase(part, failingCase, log, replayCommand)
   const timeline = await writeTimeline(log, outDir)
-  const diagramUrl = seen && (await writeHistoryDiagram(name, seen, outDir))
-  // The part is loaded from a data URL, so its frames have names but no useful lines.
-  const frames = stack.matchAll(/^ +at (?:\w+\.)?(#?\w+) \(data:/gm)
+  const frames = stack.matchAll(/^ +at (?:\w+\.)?(#?\w+) \(/gm)
   const thrownIn = [...new Set([...frames].map(([, method = '']) => method))]
-  return { file, timeline, picture: diagramUrl, thrownIn }
+  return { file, timeline, picture, thrownIn }
 }
 
 /** Prints a model checker counterexample, and opens its timeline. */

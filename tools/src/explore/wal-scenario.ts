@@ -213,20 +213,20 @@ class WalScenarioRunner {
     switch (fault.kind) {
       case 'power':
         fs.truncateSync(this.file, this.durableBytes)
-        this.expectState(this.recover('after a power failure'), this.states.slice(-1))
+        this.expectRecovery('after a power failure', this.states.slice(-1))
         return
       case 'torn': {
         const written = Math.floor(fault.share * (sizeAfter - sizeBefore))
         if (written > 0) coverTornTail()
         fs.truncateSync(this.file, sizeBefore + written)
-        this.expectState(this.recover('after a torn write'), this.states)
+        this.expectRecovery('after a torn write', this.states)
         this.checkStillUsable()
         return
       }
       case 'sectors':
         for (const fraction of fault.shares)
           this.zeroSector(offsetAt(fraction), sizeBefore)
-        this.expectState(this.recover('after a write with missing sectors'), this.states)
+        this.expectRecovery('after a write with missing sectors', this.states)
         this.checkStillUsable()
         return
       case 'damage':
@@ -275,10 +275,9 @@ class WalScenarioRunner {
     this.shouldFailSync = true
     this.throwsError(() => this.storage?.sync())
     this.shouldFailSync = false
-    const recovered = this.recover('after its process was killed')
-    this.expectState(recovered, this.states)
+    const recovered = this.expectRecovery('after its process was killed', this.states)
     fs.truncateSync(this.file, this.durableBytes)
-    this.expectState(this.recover('after a power failure'), [recovered])
+    this.expectRecovery('after a power failure', [recovered])
   }
 
   private flipBit(offset: number): void {
@@ -332,7 +331,7 @@ class WalScenarioRunner {
     const { currentTerm, log } = this.states[0] as SavedState
     this.runStep({ kind: 'entry', index: log.length + 1, term: currentTerm })
     this.runStep({ kind: 'vote', term: currentTerm + 1, votedFor: 0 })
-    this.expectState(this.recover('after a second restart'), this.states)
+    this.expectRecovery('after a second restart', this.states)
   }
 
   private recover(phase: string): SavedState {
@@ -346,15 +345,17 @@ class WalScenarioRunner {
     }
   }
 
-  private expectState(recovered: SavedState, allowed: readonly SavedState[]): void {
+  private expectRecovery(phase: string, allowed: readonly SavedState[]): SavedState {
+    const recovered = this.recover(phase)
     const text = describeState(recovered)
     const match = allowed.find((state) => describeState(state) === text)
     if (!match) {
       throw durabilityViolation(
-        `recovered ${text}, but ${describeState(allowed[0])} had been synced`,
+        `${phase}, the server recovered ${text}, but ${describeState(allowed[0])} had been synced`,
       )
     }
     this.states = [match]
+    return recovered
   }
 
   private throwsError(action: () => void): boolean {

@@ -1,7 +1,6 @@
 /** Plays a trace in the regular simulator, independently of the model checker. */
 import type { Logger } from 'pino'
 import type { Clock } from '../simulator/clock.ts'
-import { asViolation } from '../simulator/invariants/invariant.ts'
 import { PowerFailure } from '../simulator/machine.ts'
 import type { Disk, Part, ServerDependencies } from '../simulator/part.ts'
 import { Simulation, type SimulationOptions } from '../simulator/simulation.ts'
@@ -17,6 +16,8 @@ export interface PlaybackResult {
     readonly atMs: number
   } | null
   readonly atMs: number
+  /** What ended the run. */
+  readonly error?: unknown
 }
 
 export function playTrace(
@@ -33,10 +34,9 @@ export function playTrace(
     simulation.audit()
     return { violation: null, atMs: simulation.clock.now() }
   } catch (error) {
-    const { invariant, message } = asViolation(error)
-    if (!simulation.violation) simulation.note('check', message, { invariant })
+    const { invariant, message } = simulation.noteViolation(error)
     const atMs = simulation.clock.now()
-    return { violation: { invariant, message, atMs }, atMs }
+    return { violation: { invariant, message, atMs }, atMs, error }
   }
 }
 

@@ -7,12 +7,7 @@ import { Explorer, TERMINATION_INVARIANT } from '../explore/explorer.ts'
 import { loadPart } from '../explore/load.ts'
 import type { Violation } from '../explore/run.ts'
 import { readShortestCases } from '../explore/shortest.ts'
-import {
-  caseFileName,
-  logCase,
-  writeHistoryDiagram,
-  writeTimeline,
-} from '../explore/timeline.ts'
+import { caseFileName, logCase, writeTimeline } from '../explore/timeline.ts'
 import { compileFolder, compilePart } from '../parts/compile.ts'
 import type { Part } from '../simulator/index.ts'
 import { findFailingRun } from './find.ts'
@@ -107,9 +102,8 @@ async function writeArtifacts(
 ): Promise<PuzzleArtifacts> {
   const name = caseFileName(failingCase)
   const log = join(outDir, `${name}.log`)
-  const { seen } = await logCase(part, failingCase, log, command)
+  const { picture } = await logCase(part, failingCase, log, command)
   const timeline = await writeTimeline(log, outDir)
-  const picture = seen && (await writeHistoryDiagram(name, seen, outDir))
   return { case: failingCase, log: repoRelativePath(log), timeline, picture }
 }
 

@@ -8,10 +8,20 @@ export type ResponseFields = Pick<
   'value' | 'held' | 'version' | 'previous' | 'stale' | 'server' | 'life'
 >
 
+/** Which operation of which client an invocation is. The rows themselves don't say. */
+const places = new WeakMap<HistoryRow, { client: number; nth: number }>()
+
+export function placeOf(
+  invocation: HistoryRow | undefined,
+): { readonly client: number; readonly nth: number } | undefined {
+  return invocation && places.get(invocation)
+}
+
 /** The Jepsen-style history of all client operations. */
 export class ClientHistory {
   readonly rows: HistoryRow[] = []
   private processCount = 0
+  private readonly operationCounts = new Map<number, number>()
   private readonly idleProcesses = new Map<number, number[]>()
 
   /**
@@ -33,7 +43,11 @@ export class ClientHistory {
     const process = idleProcesses.pop() ?? this.processCount
     if (process === this.processCount) this.processCount += 1
     const { f, key } = request
-    this.rows.push({ type: 'invoke', process, time: atMs, ...request })
+    const invocation: HistoryRow = { type: 'invoke', process, time: atMs, ...request }
+    const nth = this.operationCounts.get(client) ?? 0
+    this.operationCounts.set(client, nth + 1)
+    places.set(invocation, { client, nth })
+    this.rows.push(invocation)
     return (type, atMs, response) => {
       this.rows.push({ type, process, f, key, time: atMs, ...response })
       if (type !== 'info') idleProcesses.push(process)

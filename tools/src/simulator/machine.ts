@@ -1,5 +1,7 @@
 import type { TestLogLine } from '../testlog/event.ts'
+import type { ExceptionCitation } from '../testlog/evidence.ts'
 import type { Clock } from './clock.ts'
+import { asException } from './evidence.ts'
 
 /** Thrown from inside a server's code to cut its machine's power at that exact point. */
 export class PowerFailure extends Error {}
@@ -18,6 +20,8 @@ export class Machine {
   static running: Machine | null = null
   /** The test log fields that say who runs here. */
   readonly describe: () => Partial<TestLogLine>
+  /** What the current event is, in case it throws. */
+  handling: ExceptionCitation['handling']
   crashed = false
   private paused = false
   private deferred: (() => void)[] = []
@@ -53,7 +57,11 @@ export class Machine {
     setTimeout: (callback, ms) => {
       // A timer that comes due during a pause can still be cleared.
       const timer: MachineTimer = { callback, globalTimer: null }
-      const fire = () => this.run(() => timer.callback?.())
+      const fire = () =>
+        this.run(() => {
+          this.handling = 'timer'
+          timer.callback?.()
+        })
       timer.globalTimer = this.globalClock.setTimeout(fire, ms / this.clockRate)
       return timer
     },
@@ -74,10 +82,11 @@ export class Machine {
   private handleEvent(event: () => void): void {
     const outerMachine = Machine.running
     Machine.running = this
+    this.handling = undefined
     try {
       event()
     } catch (error) {
-      if (!(error instanceof PowerFailure)) throw error
+      if (!(error instanceof PowerFailure)) throw this.blamedFor(error)
       this.onPowerFailure()
       return
     } finally {
@@ -86,6 +95,15 @@ export class Machine {
     this.afterEvent()
     // An event's messages are sent before the next event starts.
     if (this.isBusy) this.whenFree(() => this.runDeferred())
+  }
+
+  private blamedFor(error: unknown): unknown {
+    const { server } = this.describe()
+    const { handling } = this
+    return asException(error, {
+      ...(server !== undefined && { server }),
+      ...(handling && { handling }),
+    })
   }
 
   /** Sets the local clock's speed: at 2, it runs twice as fast as global time. */

@@ -49,13 +49,18 @@ export class Operator {
 
   /** Waits for all changes. @throws InvariantViolation if one is still pending. */
   async end(limitMs: number): Promise<void> {
-    const deadline = this.simulation.clock.now() + limitMs
+    const since = this.simulation.clock.now()
     while (this.isBusy) {
-      if (this.simulation.clock.now() >= deadline) {
+      const [change] = this.pendingChanges
+      if (change && this.simulation.clock.now() >= since + limitMs) {
+        const [verb, id] =
+          'add' in change ? ['added', change.add] : ['removed', change.remove]
+        const missing = `server ${id} was never ${verb}`
         throw new InvariantViolation(
           'Availability',
-          `all servers and links have been healthy for ${limitMs / 1000} s, but this ` +
-            `membership change is still pending: ${JSON.stringify(this.pendingChanges[0])}`,
+          `all servers and links have been healthy for ${limitMs / 1000} s, but a ` +
+            `membership change is still pending: ${missing}`,
+          { kind: 'stall', since, missing, servers: [id] },
         )
       }
       await this.simulation.sleep(RETRY_MS)

@@ -126,6 +126,7 @@ export class RpcRouter {
       if (machine.crashed) this.noteDrop(rpc, 'server is down')
       else {
         machine.run(() => {
+          machine.handling = 'message'
           machine.work(costs.ofMessage(rpc))
           deliver(args)
         })

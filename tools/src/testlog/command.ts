@@ -5,15 +5,18 @@ const OPERATION_PREFIX = '{"op":'
 /** Longer text is cut off wherever it is shown, so quoting all of it is wasted work. */
 const MAX_VALUE_LENGTH = 200
 
+const MIN_PADDING = 20
+const PADDING = new RegExp(`(.)\\1{${MIN_PADDING - 1}}`, 'u')
+
 /** A log repeats each command a dozen times, and parsing it is the costly part. */
 const recentTexts = new Map<string, string>()
 const MAX_RECENT = 256
 
-/** A key/value operation becomes `append x "once "`. Any other string stays as it is. */
+/** A key/value operation becomes `append x "once "`. Other strings only lose padding. */
 export function describeCommand(command: unknown): string {
   if (command === null) return 'no-op'
   if (typeof command !== 'string') return JSON.stringify(command) ?? ''
-  if (!command.startsWith(OPERATION_PREFIX)) return command
+  if (!command.startsWith(OPERATION_PREFIX)) return elidePadding(command)
   let text = recentTexts.get(command)
   if (text === undefined) {
     const operation = parseOperation(command)
@@ -24,9 +27,13 @@ export function describeCommand(command: unknown): string {
   return text
 }
 
+export function isOperation(command: unknown): command is string {
+  return typeof command === 'string' && command.startsWith(OPERATION_PREFIX)
+}
+
 /** The fields of a key/value command; null for any other command. */
 export function parseOperation(command: unknown): Record<string, unknown> | null {
-  if (typeof command !== 'string' || !command.startsWith(OPERATION_PREFIX)) return null
+  if (!isOperation(command)) return null
   try {
     const fields = JSON.parse(command)
     return typeof fields.op === 'string' ? fields : null
@@ -76,6 +83,15 @@ function quoteIfNeeded(word: unknown): string {
 }
 
 function quote(value: unknown): string {
-  const shown = typeof value === 'string' ? value.slice(0, MAX_VALUE_LENGTH) : value
-  return JSON.stringify(shown) ?? ''
+  if (typeof value !== 'string') return JSON.stringify(value) ?? ''
+  return JSON.stringify(elidePadding(value).slice(0, MAX_VALUE_LENGTH))
+}
+
+/** Tests make a command long by repeating one character. */
+function elidePadding(text: string): string {
+  if (text.length < MIN_PADDING) return text
+  const padding = PADDING.exec(text.slice(0, MAX_VALUE_LENGTH))
+  if (!padding) return text
+  const start = text.slice(0, padding.index) || padding[1]
+  return `${start}… (${text.length.toLocaleString('en')} characters)`
 }

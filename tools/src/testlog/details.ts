@@ -128,11 +128,7 @@ function describeRpc(rpc: Rpc, ownTerm: number | undefined): string {
     ]
     return [...words, isStale ? 'stale=true' : ''].filter(Boolean).join(' ')
   }
-  if (typeof args.outcome === 'string') {
-    const { outcome, reason, result, leaderId } = args
-    const hint = typeof leaderId === 'number' ? `, try ${leaderId}` : ''
-    return `${outcome}: ${typeof reason === 'string' ? reason : describeResult(result)}${hint}`
-  }
+  if (typeof args.outcome === 'string') return describeOutcome(args)
   // An election is about terms. Elsewhere, a term is news only if it differs.
   if (args.term === ownTerm && rpcFamily(rpc.method) !== 'vote') delete args.term
   if (args.leaderId === rpc.from) delete args.leaderId
@@ -147,9 +143,21 @@ function describeRpc(rpc: Rpc, ownTerm: number | undefined): string {
   )
 }
 
+/** A server's reply to a client. */
+export function describeOutcome({
+  outcome,
+  reason,
+  result,
+  leaderId,
+}: Rpc['args']): string {
+  const hint = typeof leaderId === 'number' ? `, try ${leaderId}` : ''
+  return `${outcome}: ${typeof reason === 'string' ? reason : describeResult(result)}${hint}`
+}
+
 /** A response's value and version. A write's previous value is rarely the point. */
 function describeResult(result: unknown): string {
-  const { kind, previous: _previous, held, ...rest } = Object(result)
+  const { kind, previous: _previous, held, pairs, ...rest } = Object(result)
+  if (Array.isArray(pairs)) rest.keys = pairs.length
   const fields = describeFields(held === false ? { held, ...rest } : rest)
   return [typeof kind === 'string' ? kind : '', fields].filter(Boolean).join(' ')
 }

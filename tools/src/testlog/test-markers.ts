@@ -1,18 +1,28 @@
 import { inspect } from 'node:util'
 import type { Logger } from 'pino'
 import type { TestLogLine } from './event.ts'
+import type { FailureFields } from './evidence.ts'
 
-type StartFields = Pick<TestLogLine, 'part' | 'seed' | 'network' | 'servers' | 'replay'>
+type StartFields = Pick<TestLogLine, 'part' | 'network' | 'servers' | 'replay'>
 
-/** Logs the first line of a run. */
-export function logTestStart(logger: Logger, fields: Required<StartFields>): void {
+/** Logs the first line of a run. A model checker's counterexample has no seed. */
+export function logTestStart(
+  logger: Logger,
+  fields: Required<StartFields> & { readonly seed?: number | undefined },
+): void {
   const { servers, seed } = fields
   const size = servers === 1 ? '1 server' : `${servers} servers`
-  logger.info({ event: 'test-start', ...fields }, `${size}, seed ${seed}`)
+  const message = seed === undefined ? size : `${size}, seed ${seed}`
+  logger.info({ event: 'test-start', ...fields }, message)
 }
 
 /** Logs the last line of a run. `error` is null if the test passed. */
-export function logTestEnd(logger: Logger, ms: number, error: unknown): void {
+export function logTestEnd(
+  logger: Logger,
+  ms: number,
+  error: unknown,
+  { invariant, evidence, history }: FailureFields = {},
+): void {
   const durationMs = Math.round(ms * 1000) / 1000
   if (error === null) {
     const fields = { event: 'test-end', status: 'pass', durationMs }
@@ -24,7 +34,8 @@ export function logTestEnd(logger: Logger, ms: number, error: unknown): void {
     event: 'test-end',
     status: 'fail',
     durationMs,
-    error: { message, stack },
+    error: { message, stack, invariant, history },
+    ...(evidence?.length && { evidence }),
   }
   logger.info(fields, `fails: ${message}`)
 }

@@ -237,16 +237,47 @@ test('a compacted log is legal, and is still checked', () => {
   )
 })
 
+const pairs = (value: string) => ({
+  pairs: [
+    { key: 'a', value: '' },
+    { key: 'k', value },
+  ],
+})
+const session = (client: number, ...answers: object[]) => ({
+  client,
+  acknowledged: 4,
+  answers,
+  bytes: answers.length,
+})
+const lines = (...values: object[]) =>
+  values.map((value) => JSON.stringify(value)).join('\n')
+
 test.each([
-  ['x=1\ny=2', 'x=1\ny=3', 'y=3 where server 0 had y=2'],
-  ['x=1\ny=2', 'x=1', 'nothing more where server 0 had y=2'],
+  ['x=1\ny=2', 'x=1\ny=3', 'server 1 has y=3 where server 0 had y=2'],
+  ['x=1\ny=2', 'x=1', 'server 1 has nothing more where server 0 had y=2'],
+  [
+    lines(pairs('1')),
+    lines(pairs('2')),
+    'key "k" has value "2" on server 1, but server 0 had "1"',
+  ],
+  [
+    lines({ time: 1, sessions: [session(2), session(3, { result: {} })] }),
+    lines({ time: 2, sessions: [session(2), session(3)] }),
+    'server 1 lacks the cached response 5 of session 3',
+  ],
+  [
+    lines({ session: session(2) }),
+    lines({ pair: [7, 3, 'a=b=c'] }, { session: session(2) }),
+    'server 1 has key "a=b", which',
+  ],
+  [lines(session(2), session(3)), lines(session(3), session(2)), 'server 1 orders its'],
 ])(
-  'Equal States: reports the first line that differs between %j and %j',
+  'Equal States names the first difference between %s and %s',
   (first, second, expected) => {
     const checker = new InvariantChecker(SERVICE_INVARIANTS)
     const apply = (id: number, state: string) =>
       checker.applied(id, view({ log: [A], state }), { ...A, index: 1 })
     apply(0, first)
-    expect(() => apply(1, second)).toThrow(`after entry 1, server 1 has ${expected}`)
+    expect(() => apply(1, second)).toThrow(`after entry 1, ${expected}`)
   },
 )

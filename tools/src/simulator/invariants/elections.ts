@@ -15,7 +15,10 @@ export const electionSafety: Invariant = {
         const firstLeader = leaders.get(term) ?? id
         leaders.set(term, id)
         if (firstLeader === id) return
-        return `servers ${firstLeader} and ${id} were both elected leader of term ${term}`
+        return {
+          message: `servers ${firstLeader} and ${id} were both elected leader of term ${term}`,
+          evidence: [{ kind: 'election', server: firstLeader, term }],
+        }
       },
     }
   },
@@ -30,10 +33,12 @@ export const oneVotePerTerm: Invariant = {
     changed({ id, now, before }) {
       const { term, votedFor } = before
       if (votedFor === null || now.term !== term || now.votedFor === votedFor) return
-      return (
-        `server ${id} voted for ${votedFor} in term ${term}, ` +
-        `then changed its vote to ${now.votedFor}`
-      )
+      return {
+        message:
+          `server ${id} voted for ${votedFor} in term ${term}, ` +
+          `then changed its vote to ${now.votedFor}`,
+        evidence: [{ kind: 'vote', server: id, term }],
+      }
     },
   }),
 }
@@ -63,10 +68,12 @@ export const leaseSafety: Invariant = {
     elected({ id, now: { term } }) {
       for (const { id: otherId, now } of servers.values()) {
         if (now.term >= term || !now.hasLease) continue
-        return (
-          `server ${id} became leader of term ${term} while server ${otherId} ` +
-          `still held its lease from term ${now.term}`
-        )
+        return {
+          message:
+            `server ${id} became leader of term ${term} while server ${otherId} ` +
+            `still held its lease from term ${now.term}`,
+          evidence: [{ kind: 'election', server: id, term, leaseHolder: otherId }],
+        }
       }
       return undefined
     },

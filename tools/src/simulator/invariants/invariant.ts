@@ -1,4 +1,7 @@
+import { describeCommand, isOperation } from '../../testlog/command.ts'
 import type { Role } from '../../testlog/event.ts'
+import type { Citation } from '../../testlog/evidence.ts'
+import { evidenceOf, withEvidence } from '../evidence.ts'
 import type { Entry, ServerView, SnapshotsView } from '../view.ts'
 
 /** A safety property from Figure 3, or one that follows from it. */
@@ -33,8 +36,19 @@ export interface ObservedServer {
   }
 }
 
-/** Describes a violation, without a final period; undefined if there is none. */
-export type ViolationMessage = string | undefined
+/**
+ * Describes a violation, without a final period; undefined if there is none. The event
+ * that was reported counts as evidence, so `evidence` lists only the others.
+ */
+export type ViolationMessage =
+  | string
+  | {
+      readonly message: string
+      readonly evidence: readonly Citation[]
+      /** The reported event is not at fault. It only brought the violation to light. */
+      readonly isIncidental?: boolean
+    }
+  | undefined
 
 /**
  * The events that an invariant can observe, in the order they are reported. An event
@@ -70,20 +84,22 @@ export class InvariantViolation extends Error {
   /** The invariant's name. */
   readonly invariant: string
 
-  constructor(invariant: string, explanation: string) {
+  constructor(invariant: string, explanation: string, ...evidence: readonly Citation[]) {
     super(`${invariant}: ${explanation}`)
     this.invariant = invariant
+    withEvidence(this, ...evidence)
   }
 }
 
 /** Converts any error that ended a run into a violation. */
 export function asViolation(error: unknown): InvariantViolation {
   if (error instanceof InvariantViolation) return error
+  const evidence = evidenceOf(error)
   if (error instanceof Error && 'invariant' in error) {
-    return new InvariantViolation(String(error.invariant), error.message)
+    return new InvariantViolation(String(error.invariant), error.message, ...evidence)
   }
   const text = error instanceof Error ? `${error.name}: ${error.message}` : String(error)
-  return new InvariantViolation('No Exceptions', `a server threw ${text}`)
+  return new InvariantViolation('No Exceptions', `a server threw ${text}`, ...evidence)
 }
 
 export function isSameEntry(a: Entry | undefined, b: Entry | undefined): boolean {
@@ -91,5 +107,8 @@ export function isSameEntry(a: Entry | undefined, b: Entry | undefined): boolean
 }
 
 export function formatEntry(entry: Entry | undefined): string {
-  return `${JSON.stringify(entry?.command)} (term ${entry?.term})`
+  const command = entry?.command
+  const text = describeCommand(command)
+  const isPlain = typeof command === 'string' && !isOperation(command)
+  return `${isPlain ? JSON.stringify(text) : text} (term ${entry?.term})`
 }

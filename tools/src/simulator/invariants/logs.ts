@@ -46,10 +46,12 @@ export const logMatching: Invariant = {
           (isPrevUnknown || existing.prevTerm === prevTerm)
         )
           return
-        return (
-          `server ${id} and another server both have entry ${index} with ` +
-          `term ${term}, but their logs differ at or before that index`
-        )
+        return {
+          message:
+            `server ${id} and another server both have entry ${index} with ` +
+            `term ${term}, but their logs differ at or before that index`,
+          evidence: [{ kind: 'append', index, term }],
+        }
       },
     }
   },
@@ -71,10 +73,12 @@ export const leaderCompleteness: Invariant = {
         for (const { id: leader, before } of servers.values()) {
           if (before.role !== 'Leader' || before.term <= term) continue
           if (isSameEntry(before.entryAt(index), entry)) continue
-          return (
-            `server ${id} committed ${formatEntry(entry)} as entry ${index} in term ${term}, ` +
-            `but server ${leader} is leader of term ${before.term} without it`
-          )
+          return {
+            message:
+              `server ${id} committed ${formatEntry(entry)} as entry ${index} in term ${term}, ` +
+              `but server ${leader} is leader of term ${before.term} without it`,
+            evidence: [{ kind: 'election', server: leader, term: before.term }],
+          }
         }
       },
       /** By Log Matching, a log with the last committed entry has them all. */
@@ -88,10 +92,12 @@ export const leaderCompleteness: Invariant = {
           isSameEntry(now.entryAt(index), lastCommitted)
         )
           return
-        return (
-          `server ${id} is leader of term ${now.term} without entry ${index}, ` +
-          `which was committed in term ${lastCommitted.inTerm}`
-        )
+        return {
+          message:
+            `server ${id} is leader of term ${now.term} without entry ${index}, ` +
+            `which was committed in term ${lastCommitted.inTerm}`,
+          evidence: [{ kind: 'commit', index, term: lastCommitted.term }],
+        }
       },
     }
   },

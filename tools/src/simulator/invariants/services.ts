@@ -1,15 +1,8 @@
 /** Invariants on the state machines and responses of parts that serve clients. */
 import { DEFINITIONS } from '../../testlog/invariants.ts'
 import type { Entry } from '../view.ts'
-import type { Invariant, ObservedServer } from './invariant.ts'
-
-/** Returns the first pair of lines that differ. The strings must not be equal. */
-function firstDifference(a: string, b: string): [string, string] {
-  const [linesA, linesB] = [a.split('\n'), b.split('\n')]
-  let index = 0
-  while (linesA[index] === linesB[index]) index += 1
-  return [linesA[index] || 'nothing more', linesB[index] || 'nothing more']
-}
+import type { Invariant, ObservedServer, ViolationMessage } from './invariant.ts'
+import { describeDifference } from './state-difference.ts'
 
 const equalStates: Invariant = {
   name: 'Equal States',
@@ -19,13 +12,18 @@ const equalStates: Invariant = {
   watch() {
     /** By index, the state of the first server that applied the entry. */
     const states = new Map<number, { readonly id: number; readonly state: string }>()
-    const compareState = ({ id, now: { state } }: ObservedServer, index: number) => {
+    const compareState = (
+      { id, now: { state } }: ObservedServer,
+      index: number,
+    ): ViolationMessage => {
       if (state === undefined) return
       const first = states.get(index)
       if (!first) states.set(index, { id, state })
       else if (first.state !== state) {
-        const [lineA, lineB] = firstDifference(state, first.state)
-        return `after entry ${index}, server ${id} has ${lineA} where server ${first.id} had ${lineB}`
+        return {
+          message: `after entry ${index}, ${describeDifference({ id, state }, first)}`,
+          evidence: [{ kind: 'apply', index }],
+        }
       }
       return
     }
@@ -56,13 +54,19 @@ const notDoneNeverApplied: Invariant = {
         const entryLabel = describeEntry(index, entry)
         denied.add(entryLabel)
         if (!committed.has(entryLabel)) return
-        return `server ${id} told a client that entry ${entryLabel} was not done, but it was committed`
+        return {
+          message: `server ${id} told a client that entry ${entryLabel} was not done, but it was committed`,
+          evidence: [{ kind: 'commit', index, term: entry.term }],
+        }
       },
       committed({ id }, index, entry) {
         const entryLabel = describeEntry(index, entry)
         committed.add(entryLabel)
         if (!denied.has(entryLabel)) return
-        return `server ${id} committed entry ${entryLabel} after a client was told that it was not done`
+        return {
+          message: `server ${id} committed entry ${entryLabel} after a client was told that it was not done`,
+          evidence: [{ kind: 'denial', index, term: entry.term }],
+        }
       },
     }
   },

@@ -14,16 +14,21 @@ export const stateMachineSafety: Invariant = {
       memory: committed,
       removed({ id, before }, index) {
         if (index > before.commitIndex) return
-        return `server ${id} removed entry ${index}, which it had already committed`
+        return {
+          message: `server ${id} removed entry ${index}, which it had already committed`,
+          evidence: [{ kind: 'commit', server: id, index }],
+        }
       },
       committed({ id }, index, entry) {
         const existing = committed[index - 1] ?? entry
         committed[index - 1] = existing
         if (isSameEntry(existing, entry)) return
-        return (
-          `server ${id} committed ${formatEntry(entry)} as entry ${index}, ` +
-          `but ${formatEntry(existing)} was already committed there`
-        )
+        return {
+          message:
+            `server ${id} committed ${formatEntry(entry)} as entry ${index}, ` +
+            `but ${formatEntry(existing)} was already committed there`,
+          evidence: [{ kind: 'commit', index, term: existing.term }],
+        }
       },
       applied({ id, before: { lastApplied } }, index) {
         if (index === lastApplied + 1) return
