@@ -195,7 +195,7 @@ function userShellOptions(folder: string) {
       ...Object.fromEntries(env),
       NO_COLOR: '1',
       CI: 'true',
-      // The chapters quote a terminal, although this output goes to a pipe.
+      // The chapters quote a terminal, even if this output goes to a pipe.
       RAFT_BRIEF: '1',
       // Without SHLVL, bash takes the command for a remote one and first runs ~/.bashrc.
       SHLVL: '1',
