@@ -66,7 +66,7 @@ describe('a log from the Go original', () => {
     const { timeline } = await pageOf(ELECTION_LOG)
     const lane = timeline.laneOfServer(0)
     const { log } = timeline.snapshot(lane, timeline.rows - 1)
-    const entry = { index: 0, term: 1, command: '{put a b   true 3}' }
+    const entry = { index: 0, term: 1, kind: 'text', command: '{put a b   true 3}' }
     expect(timeline.entries(log, 0, 9)).toEqual([{ node: log, ...entry }])
     const leader = timeline.snapshot(timeline.laneOfServer(1), timeline.rows - 1)
     expect(leader.state.commitIndex).toBe(0)

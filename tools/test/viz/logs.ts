@@ -47,7 +47,7 @@ export interface DecodedPage {
 }
 
 /** Decodes a written page the same way that its script does. */
-export async function readPage(file: string): Promise<DecodedPage> {
+export async function readPage(file: string | URL): Promise<DecodedPage> {
   const html = readFileSync(file, 'utf8')
   const [first = '', ...chunks] = [...html.matchAll(/<!--(.*?)-->/g)].map(
     ([, text]) => text,

@@ -3,6 +3,7 @@ import { explainEvent, parseEventFields } from '../../src/viz/page/explanation.t
 import { durationText } from '../../src/viz/page/format-numbers.ts'
 import { RowLayout } from '../../src/viz/page/layout.ts'
 import { MemberIds } from '../../src/viz/page/member-ids.ts'
+import { MemberHashes } from '../../src/viz/write/member-hashes.ts'
 import { logOf, pageOf } from './logs.ts'
 
 const HOUR = 3_600_000
@@ -31,13 +32,14 @@ test.each([
 
 test('a hash is replaced by a member name only if it identifies that member', () => {
   const [a, b, shared] = ['a1', 'b2', 'c3'].map((digits) => digits.repeat(8))
+  const hashes = new MemberHashes()
+  for (const [id, hash] of [a, b, shared, shared].entries())
+    hashes.addRoleChange(id, `${hash} became follower`)
   const ids = new MemberIds(
-    new Map([
-      ['east', [`${a} became leader`]],
-      ['west', [`${b} became follower`]],
-      ['north', [`${shared} became follower`]],
-      ['south', [`${shared} became follower`]],
-    ]),
+    ['east', 'west', 'north', 'south'].map((label, id) => {
+      const hash = hashes.hashOf(id)
+      return { kind: 'server', id, label, ...(hash && { hash }) }
+    }),
   )
   expect(ids.toNames(`${b} voted for ${a}`, 'west')).toBe('voted for east')
   expect(ids.toNames(`${shared} stopped`, 'north')).toBe(`${shared} stopped`)

@@ -46,6 +46,7 @@ export function realLog(
   })
   simulation.startAll()
   scenario(simulation)
+  simulation.end()
   for (const id of simulation.ids) simulation.server(id).stop()
   logTestEnd(logger, simulation.clock.now(), error)
   return chunks.join('')

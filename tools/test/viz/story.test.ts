@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest'
 import { beginFault } from '../../src/simulator/faults/index.ts'
-import { findConflict } from '../../src/viz/page/conflict.ts'
 import { rowText } from '../../src/viz/page/labels.ts'
 import { rowAtTime, storyOf } from '../../src/viz/page/story.ts'
 import { logOf, pageOf } from './logs.ts'
@@ -42,9 +41,9 @@ test('a story has the faults, leaders, lost entries and recoveries in order', as
       [
         '^Server 1 became leader of term 1',
         'Server 1 was isolated',
-        'accepted entry 2 \\(lost command\\), but did not commit it in term 1',
+        'accepted entry 2 \\(“lost command”\\), but did not commit it in term 1',
         'became leader of term 2, before server 1 had stepped down',
-        'Server 1 removed entry 2 \\(lost command\\) from the log',
+        'Server 1 removed entry 2 \\(“lost command”\\) from the log',
         'restarted and recovered entries 1 and 2 from disk',
         'The network healed',
       ].join('.*'),
@@ -140,25 +139,52 @@ test('a crashed server’s log has what it had synced, and no more', async () =>
   ])
 })
 
-test('a violation is traced to the events that conflict, and a plain failure is not', async () => {
-  const events = [
-    at(1, 'Follower', 2, 'append', entry(1, 2, 'b')),
-    at(0, 'Leader', 3, 'append', entry(1, 1, 'a')),
-    at(0, 'Leader', 3, 'commit', { state: { commitIndex: 1 } }),
-    at(1, 'Leader', 4, 'role'),
+test.each(['add server 3', 'members of the band', 'no-op'])(
+  'the command “%s” is only a command',
+  async (command) => {
+    const log = logOf(
+      START,
+      at(0, 'Leader', 1, 'append', entry(1, 1, command)),
+      at(0, 'Leader', 1, 'commit', { state: { commitIndex: 1 } }),
+    )
+    expect((await tell(log)).slice(1)).toEqual([
+      `Server 0 committed entry 1 (“${command}”)`,
+    ])
+  },
+)
+
+test('failed pre-votes are told within one term, and with their last time', async () => {
+  const preVote = (term: number) => [
+    at(0, 'Follower', term, 'timer'),
+    at(0, 'Follower', term, 'send', rpc('1', 'PreVote', 'request', {})),
   ]
-  const conflictOf = async (end: object) =>
-    findConflict((await pageOf(logOf(START, ...events, end))).timeline).events
-  const msg = 'Leader Completeness: server 1 is leader of term 4 without entry 1'
-  expect(
-    await conflictOf({ event: 'check', invariant: 'Leader Completeness', msg }),
-  ).toEqual([
-    { row: 1, text: 'Server 1 stored entry 1 (“b”) from term 2' },
-    { row: 3, text: 'Server 0 committed entry 1 (“a”) in term 3' },
-    { row: 4, text: 'Server 1 became leader of term 4' },
+  const terms = [0, 1, 1, 1]
+    .flatMap(preVote)
+    .toSpliced(2, 0, at(0, 'Follower', 1, 'role'))
+  const { timeline } = await pageOf(logOf(START, ...terms))
+  expect(storyOf(timeline)).toMatchObject([
+    {
+      text: 'Server 0 asked for pre-votes 3 times, but stayed in term 1',
+      row: 4,
+      lastRow: 8,
+    },
   ])
-  const error = { message: 'server 1 is Candidate in term 4' }
-  expect(await conflictOf({ event: 'test-end', status: 'fail', error })).toEqual([])
+})
+
+test('a group of operations spans them all, but none that the teardown cuts off', async () => {
+  const operation = (key: string, more = {}) =>
+    ['invoke', 'return'].map((event) => ({
+      client: 100,
+      f: 'get',
+      key,
+      event,
+      ...(event === 'return' && { outcome: 'done', ...more }),
+    }))
+  const cutOff = operation('c', { outcome: 'unknown', teardown: true })
+  const { timeline } = await pageOf(
+    logOf(START, ...operation('a'), ...operation('b'), ...cutOff),
+  )
+  expect(storyOf(timeline)).toMatchObject([{ row: 2, lastRow: 4 }])
 })
 
 test.each([

@@ -11,10 +11,13 @@ const MAX_INVARIANTS = 20
 export class ReportedViolations {
   private readonly reported = new Map<string, Violation>()
   private failure: { message: string; evidence: Evidence } | null = null
+  /** The invariant whose violation failed the test. Known after `combine`. */
+  failedInvariant: string | undefined
 
   /** Takes a line that names a violated invariant, or one that ends the test. */
   add(line: LogLine): void {
     const { invariant, msg, error } = line.event
+    this.failedInvariant ??= error?.invariant
     if (error) this.failure ??= { message: error.message, evidence: toEvidence(line) }
     if (invariant === undefined || this.reported.size >= MAX_INVARIANTS) return
     if (this.reported.has(invariant)) return
@@ -44,7 +47,11 @@ export class ReportedViolations {
     const byInvariant = new Map(this.reported)
     if (!this.failure) return byInvariant
     const { message, evidence } = this.failure
-    const name = names.find((invariant) => message.startsWith(`${invariant}: `))
+    // Older logs have the name only at the start of the message.
+    this.failedInvariant ??= [...names, ...this.reported.keys()].find((invariant) =>
+      message.startsWith(`${invariant}: `),
+    )
+    const name = this.failedInvariant
     if (name && !byInvariant.has(name))
       byInvariant.set(name, toViolation(name, message, evidence))
     return byInvariant

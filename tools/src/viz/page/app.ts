@@ -365,13 +365,28 @@ export class App {
 
   /** Goes to the next or previous search match. */
   private goToMatch(direction: 1 | -1): void {
-    if (this.filters.text) this.jumpWithin(this.filtered.found, direction, 'match')
-    else this.showToast('No active search. Press / to start one.')
+    const { found } = this.filtered
+    const wrapped = found.at(direction === 1 ? 0 : -1)
+    if (!this.filters.text) this.showToast('No active search. Press / to start one.')
+    else if (wrapped === undefined)
+      this.showToast('No visible event matches the search.')
+    else if (this.nextIn(found, direction) !== undefined)
+      this.jumpWithin(found, direction, 'match')
+    else {
+      this.jumpTo(wrapped)
+      this.showToast(
+        `The search continues from the ${direction === 1 ? 'top' : 'bottom'}.`,
+      )
+    }
+  }
+
+  private nextIn(rows: ArrayLike<number>, direction: 1 | -1): number | undefined {
+    const at = floorIndex(rows, this.selected - (direction === 1 ? 0 : 1))
+    return rows[direction === 1 ? at + 1 : at]
   }
 
   private jumpWithin(rows: ArrayLike<number>, direction: 1 | -1, name: string): void {
-    const at = floorIndex(rows, this.selected - (direction === 1 ? 0 : 1))
-    const target = rows[direction === 1 ? at + 1 : at]
+    const target = this.nextIn(rows, direction)
     if (target === undefined) {
       this.showToast(
         `There is no ${name} ${direction === 1 ? 'after' : 'before'} this event.`,

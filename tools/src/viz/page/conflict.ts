@@ -1,211 +1,219 @@
-/**
- * Finds the two or three events behind a failure. The failure's message only says where
- * to look: which servers, entries and terms. What each event was comes from the log.
- */
-import { FLAG } from '../shared/page-format.ts'
-import { roleName } from './labels.ts'
-import { describeEntries, type Moment, serverNames } from './moments.ts'
-import { describeOperations } from './story.ts'
-import { EVENT, floorIndex, type LogEntry, NONE, type Timeline } from './timeline.ts'
-
-const MAX_EVENTS = 3
+/** Finds the events that a failure cites, and says what is wrong with each. */
+import type {
+  Citation,
+  ExceptionCitation,
+  OperationCitation,
+} from '../../testlog/evidence.ts'
+import { citedOperation, FLAG } from '../shared/page-format.ts'
+import {
+  type Clue,
+  clue,
+  logEnd,
+  messageAt,
+  msBetween,
+  standing,
+  trigger,
+} from './clue.ts'
+import { changeClues, electionClues, voteClues } from './election-clues.ts'
+import { entryClues } from './entry-clues.ts'
+import { countWithNoun } from './labels.ts'
+import { capitalize, listWords, serverNames } from './moments.ts'
+import { firstTimeoutClues, stallClues } from './stall-clues.ts'
+import { EVENT, NONE, type Timeline } from './timeline.ts'
 
 export interface Conflict {
-  readonly events: readonly Pick<Moment, 'row' | 'text'>[]
+  readonly events: readonly Clue[]
+  /** What no event shows, such as what never happened. */
+  readonly notes: readonly string[]
   /** The index of the entry in dispute. */
   readonly index: number | undefined
 }
 
-type Clue = Conflict['events'][number]
-
 const conflicts = new WeakMap<Timeline, Conflict>()
 
+/** Empty if the log cites nothing. A cited event that the log lacks is left out. */
 export function findConflict(timeline: Timeline): Conflict {
-  const conflict = conflicts.get(timeline) ?? searchConflict(timeline)
+  const conflict = conflicts.get(timeline) ?? resolve(timeline)
   conflicts.set(timeline, conflict)
   return conflict
 }
 
-function searchConflict(timeline: Timeline): Conflict {
-  // Such a log omits too much. Its banner lists the lines that contradict each other.
-  if (timeline.isPartial) return { events: [], index: undefined }
-  const { failure, analysis } = timeline.header
-  const [violation] = analysis?.violations ?? []
-  const message = failure?.message ?? violation?.message ?? ''
-  const numbersAfter = (noun: string) => {
-    const pattern = new RegExp(`\\b${noun} (\\d+)(?: and (\\d+))?`, 'g')
-    const matches = [...(message.split('\n', 1)[0] ?? '').matchAll(pattern)]
-    return [...new Set(matches.flatMap((match) => match.slice(1).filter(Boolean)))].map(
-      Number,
-    )
-  }
-  const indexes = numbersAfter('entry')
-  const lanes = numbersAfter('(?:servers?|leader)')
-    .map((id) => timeline.laneOfServer(id))
-    .filter((lane) => lane !== NONE)
-  const search = new ClueSearch(timeline)
-  const [index] = indexes
-  const [lane = NONE] = lanes
-  const terms = violation ? numbersAfter('term') : []
-  const inTerms = (find: (lane: number, term: number) => Clue | null) =>
-    terms.flatMap((term) => lanes.map((each) => find(each, term)))
-  const clues = [
-    ...search.operationsIn(message),
-    ...indexes.map((each) => search.commitOf(each)),
-    ...(/\blead|lease/.test(message)
-      ? inTerms((...at) => search.electionOf(...at))
-      : []),
-    ...(/\bvoted/.test(message) ? inTerms((...at) => search.voteOf(...at)) : []),
-    message.includes('not done') ? search.refusalOf(index ?? NONE) : null,
-    indexes.length === 1 ? search.fateOf(lane, index ?? NONE) : null,
-  ].filter((clue) => clue !== null)
-  if (violation && clues.length < 2) clues.push(...search.lastChanges(lane))
-  const byRow = new Map<number, Clue>()
-  for (const clue of clues) {
-    if (!byRow.has(clue.row) && byRow.size < MAX_EVENTS) byRow.set(clue.row, clue)
-  }
-  return { events: [...byRow.values()].sort((a, b) => a.row - b.row), index }
+export function citedRows(timeline: Timeline): number[] {
+  return findConflict(timeline).events.map(({ row }) => row)
 }
 
-/** Searches the rows up to the failure. Each method returns null if it finds nothing. */
-class ClueSearch {
-  private readonly timeline: Timeline
-  private readonly end: number
-
-  constructor(timeline: Timeline) {
-    this.timeline = timeline
-    this.end = timeline.openingRow
+function resolve(timeline: Timeline): Conflict {
+  const { row: end = 0, citations = [] } = timeline.header.evidence ?? {}
+  const byRow = new Map<number, Clue>()
+  const notes: string[] = []
+  for (const found of citations.flatMap((each) => cluesFor(timeline, each, end))) {
+    if (typeof found === 'string') notes.push(`${capitalize(found)}.`)
+    else if (!byRow.has(found.row)) byRow.set(found.row, found)
   }
-
-  /** The operations that the linearizability checker quotes, the latest ones first. */
-  operationsIn(message: string): Clue[] {
-    const { timeline } = this
-    const quoted = message.matchAll(/process \d+: (.*) → (?:\{"value":(".*?"|null))?/g)
-    return [...quoted].reverse().flatMap(([, request = '', value]) => {
-      const text = request.startsWith('get ') ? `${request} → ${value}` : request
-      const operation = timeline.header.operations.findLast((each) => each.text === text)
-      if (!operation || operation.toRow >= timeline.rows) return []
-      return { row: operation.toRow, text: describeOperations(timeline, [operation]) }
-    })
+  return {
+    events: [...byRow.values()].sort((a, b) => a.row - b.row),
+    notes,
+    index: citations.flatMap((each) => ('index' in each ? each.index : [])).at(-1),
   }
+}
 
-  commitOf(index: number): Clue | null {
-    const { timeline } = this
-    const row = timeline.marks.commit.find(
-      (at) =>
-        (timeline.stateAt(timeline.lane[at] ?? 0, at).commitIndex ?? NONE) >= index,
-    )
-    if (row === undefined || row > this.end) return null
-    const entry = describeEntries(timeline, timeline.lane[row] ?? 0, row, index, index)
-    return this.clue(row, `committed ${entry} in term ${timeline.term[row]}`)
+/** @param end the row at which the failure was noticed. */
+function cluesFor(
+  timeline: Timeline,
+  citation: Citation,
+  end: number,
+): (Clue | string)[] {
+  switch (citation.kind) {
+    case 'election':
+      return electionClues(timeline, citation, end)
+    case 'vote':
+      return voteClues(timeline, citation, end)
+    case 'change':
+      return changeClues(timeline, timeline.laneOfServer(citation.server), end)
+    case 'unanswered':
+      return unansweredClues(timeline, timeline.laneOfServer(citation.server))
+    case 'operation':
+      return operationClues(timeline, citation)
+    case 'exception':
+      return exceptionClues(timeline, citation, end)
+    case 'timeout':
+      return firstTimeoutClues(timeline, citation.since)
+    case 'stall':
+      return stallClues(timeline, citation, end)
+    case 'file':
+      return [
+        'the storage code failed a test of its own, on real files. The servers’ events play no part in it',
+        citation.steps,
+      ]
+    default:
+      return entryClues(timeline, citation, end)
   }
+}
 
-  electionOf(lane: number, term: number): Clue | null {
-    const row = this.find(lane, term, EVENT.role, 'Leader')
-    return row === undefined ? null : this.clue(row, `became leader of term ${term}`)
-  }
+function operationClues(timeline: Timeline, citation: OperationCitation): Clue[] {
+  const operation = citedOperation(timeline.header.operations, citation)
+  if (!operation) return []
+  const {
+    client,
+    request,
+    outcome,
+    replyRow = NONE,
+    doubtRow,
+    fromRow,
+    toRow,
+  } = operation
+  const { response, isWrong, expected } = citation
+  const name = `Client ${client}’s ${request ?? timeline.short.at(fromRow)}`
+  if (toRow === timeline.rows)
+    return [{ row: fromRow, text: `${name} began, and had not ended` }]
+  const result =
+    outcome === 'done'
+      ? `${isWrong ? 'got a response that doesn’t fit' : 'finished'}: ${response || 'done'}`
+      : `was reported by the client as “${outcome}”`
+  const sentences = [
+    `${name}, begun at ${msBetween(timeline, 0, fromRow)}, ${result}`,
+    expected && `After the operations that fit, the key was ${expected}`,
+    doubtRow !== undefined &&
+      `Its request to server ${timeline.peer[doubtRow]} at ${msBetween(timeline, 0, doubtRow)} got no definite reply${replyRow === NONE ? '' : ', and it sent another'}`,
+    responder(timeline, timeline.otherEnd[replyRow] ?? NONE),
+  ]
+  return [{ row: toRow, text: sentences.filter(Boolean).join('. ') }]
+}
 
-  voteOf(lane: number, term: number): Clue | null {
-    const row =
-      this.find(lane, term, EVENT.role, 'Candidate') ??
-      this.find(lane, term, EVENT.vote, 'Follower')
-    if (row === undefined) return null
-    const { votedFor } = this.timeline.stateAt(lane, row)
-    return this.clue(row, `voted for ${votedFor} in term ${term}`)
-  }
+/** What a server knew when it sent a reply to a client. */
+function responder(timeline: Timeline, sent: number): string {
+  if (sent === NONE) return ''
+  const lane = timeline.lane[sent] ?? 0
+  // A server traces an entry after applying it, which is after it has replied.
+  const next =
+    timeline.laneRows[lane]?.find(
+      (row) => row > sent && timeline.event[row] !== EVENT.send,
+    ) ?? NONE
+  const isApplying =
+    timeline.event[next] === EVENT.apply && timeline.times[next] === timeline.times[sent]
+  const { lastApplied = 0 } = timeline.stateAt(lane, isApplying ? next : sent)
+  const applied = isApplying
+    ? `as it applied entry ${lastApplied}`
+    : `with lastApplied ${lastApplied}`
+  return `${serverNames(timeline, [lane])}, ${standing(timeline, sent)}, answered ${applied}`
+}
 
-  /** The last change to one index of a server's log. */
-  fateOf(lane: number, index: number): Clue | null {
-    const { timeline } = this
-    const entryAt = (row: number): LogEntry | undefined =>
-      timeline.entries(timeline.logAt(lane, row), index, index)[0]
-    const now = entryAt(this.end)
-    const row = timeline.logRows[lane]?.findLast(
-      (at) => at <= this.end && entryAt(at - 1)?.node !== now?.node,
-    )
-    return row === undefined ? null : this.logChange(lane, row, index)
+function unansweredClues(timeline: Timeline, lane: number): Clue[] {
+  const waiting = new Map<number | undefined, number>()
+  for (const row of timeline.laneRows[lane] ?? []) {
+    const event = timeline.event[row]
+    const isFromClient = timeline.laneOfServer(timeline.peer[row] ?? NONE) === NONE
+    if (event === EVENT.start) waiting.clear()
+    if (event === EVENT.receive && isFromClient) waiting.set(timeline.rpc[row], row)
+    if (event === EVENT.send && !timeline.has(row, FLAG.teardown))
+      waiting.delete(timeline.rpc[row])
   }
+  const [row, ...more] = waiting.values()
+  if (row === undefined) return []
+  const others =
+    more.length > 0 ? `, or to ${countWithNoun(more.length, 'later request')}` : ''
+  const predicate = `received ${messageAt(timeline, row)} as ${standing(timeline, row)}, and never replied to it${others}`
+  const stepDown = timeline.changes[lane]?.find((at) => at > row)
+  return [
+    clue(timeline, row, predicate),
+    ...(stepDown === undefined
+      ? []
+      : [
+          clue(
+            timeline,
+            stepDown,
+            `became ${standing(timeline, stepDown)}, with that request still waiting`,
+          ),
+        ]),
+  ]
+}
 
-  /** The first "not done" from the leader that accepted an entry, after it did so. */
-  refusalOf(index: number): Clue | null {
-    const { timeline } = this
-    const commit = this.commitOf(index)
-    if (!commit) return null
-    const log = timeline.logAt(timeline.lane[commit.row] ?? 0, commit.row)
-    const term = timeline.entries(log, index, index)[0]?.term
-    const elected =
-      timeline.marks.leader.find((row) => timeline.term[row] === term) ?? NONE
-    const lane = timeline.lane[elected] ?? NONE
-    const row = timeline.laneRows[lane]?.find(
-      (at) =>
-        at > elected &&
-        timeline.has(at, FLAG.notDone) &&
-        timeline.lastIndexAt(lane, at) >= index,
-    )
-    return row === undefined
-      ? null
-      : this.clue(row, 'began telling its clients “not done”')
-  }
+const HANDLED = {
+  message: { event: EVENT.receive, text: ' while handling a message' },
+  timer: { event: EVENT.timer, text: ' while handling a timer' },
+  command: { event: EVENT.submit, text: ' while handling a new command' },
+  start: { event: EVENT.start, text: ' while starting' },
+} as const
 
-  /** What a server did last, which the check came right after, and what led to it. */
-  lastChanges(lane: number): Clue[] {
-    const { timeline } = this
-    const rows = timeline.laneRows[lane] ?? new Int32Array()
-    const row = rows
-      .subarray(0, floorIndex(rows, this.end) + 1)
-      .findLast((at) => timeline.rpc[at] === 0)
-    if (row === undefined) return []
-    const inWords = (at: number) => {
-      const { votedFor = null } = timeline.stateAt(lane, at)
-      const vote = votedFor === null ? 'no vote' : `a vote for ${votedFor}`
-      return `in term ${timeline.term[at]} with ${vote}`
-    }
-    const crash = timeline.header.faults.findLast(
-      (fault) => fault.lane === lane && fault.kind === 'crash' && fault.toRow <= row,
-    )
-    if (crash && timeline.times[crash.toRow] === timeline.times[row]) {
-      const last = timeline.lastInLane(lane, crash.fromRow)
-      const text = `${serverNames(timeline, [lane])} crashed ${inWords(last)}`
-      return [{ row: crash.fromRow, text }, this.clue(row, `restarted ${inWords(row)}`)]
-    }
-    const changes = (timeline.logRows[lane] ?? []).filter((at) => at <= this.end)
-    if (timeline.times[changes.at(-1) ?? NONE] !== timeline.times[row])
-      return [this.clue(row, timeline.message.at(row))]
-    return changes
-      .slice(-MAX_EVENTS)
-      .reverse()
-      .map((at) => {
-        const ends = [at - 1, at].map((each) => timeline.lastIndexAt(lane, each))
-        return this.logChange(lane, at, Math.min(...ends) + 1)
-      })
-  }
-
-  private logChange(lane: number, row: number, index: number): Clue {
-    const { timeline } = this
-    const [entry] = timeline.entries(timeline.logAt(lane, row), index, index)
-    const name = describeEntries(timeline, lane, entry ? row : row - 1, index, index)
-    if (entry) return this.clue(row, `stored ${name} from term ${entry.term}`)
-    if (timeline.event[row] === EVENT.truncate) return this.clue(row, `removed ${name}`)
-    return { row, text: `${serverNames(timeline, [lane])} lost ${name}` }
-  }
-
-  private find(
-    lane: number,
-    term: number,
-    event: number,
-    role: string,
-  ): number | undefined {
-    const { timeline } = this
-    return timeline.laneRows[lane]?.find(
-      (row) =>
-        timeline.event[row] === event &&
-        timeline.term[row] === term &&
-        roleName(timeline.role[row] ?? 0) === role,
-    )
-  }
-
-  private clue(row: number, predicate: string): Clue {
-    const name = serverNames(this.timeline, [this.timeline.lane[row] ?? 0])
-    return { row, text: `${name} ${predicate}` }
-  }
+function exceptionClues(
+  timeline: Timeline,
+  { server, handling, at }: ExceptionCitation,
+  end: number,
+): (Clue | string)[] {
+  const threw = `threw${at === undefined ? '' : ` in ${at}`}`
+  if (server === undefined)
+    return [`the code ${threw}, outside any server’s event, so the server is not known`]
+  const lane = timeline.laneOfServer(server)
+  const { event = NONE, text = '' } = (handling && HANDLED[handling]) || {}
+  const last = timeline.lastInLane(lane, end)
+  const cause = timeline.event[last] === event ? last : trigger(timeline, last)
+  const isLogged =
+    timeline.event[cause] === event && timeline.times[cause] === timeline.times[end]
+  const during =
+    isLogged && handling === 'message'
+      ? ` while handling ${messageAt(timeline, cause)}`
+      : text
+  const {
+    commitIndex,
+    lastApplied,
+    firstLogIndex = 1,
+    nextIndex,
+  } = timeline.stateAt(lane, last)
+  const facts = [
+    `commitIndex ${commitIndex}`,
+    ...(lastApplied === undefined ? [] : [`lastApplied ${lastApplied}`]),
+    ...(firstLogIndex > 1 ? [`a log compacted up to ${firstLogIndex - 1}`] : []),
+    ...(timeline.isLeader(last)
+      ? Object.entries(nextIndex ?? {}).map(
+          ([id, next]) => `nextIndex ${next} for ${id}`,
+        )
+      : []),
+  ]
+  const hasState = commitIndex !== undefined && handling !== 'start'
+  const state = hasState
+    ? `. Its log ${logEnd(timeline, lane, last)}, and it had ${listWords(facts)}`
+    : ''
+  return [
+    { row: isLogged ? cause : end, text: `Server ${server} ${threw}${during}${state}` },
+  ]
 }

@@ -2,7 +2,7 @@ import { findCause, findEffects } from './causes.ts'
 import { rowSubject } from './cells.ts'
 import { button, h } from './dom.ts'
 import { type EventExplanation, explainEvent, parseEventFields } from './explanation.ts'
-import { addsToMessage, formatCount, laneName, rowText, timeText } from './labels.ts'
+import { addsToMessage, authorName, formatCount, rowText, timeText } from './labels.ts'
 import { EVENT, NONE, type Timeline } from './timeline.ts'
 
 /** How many effects to list. One turn of a leader can have hundreds. */
@@ -83,7 +83,7 @@ function causalLinks(
     const [, , message] = rowText(timeline, to)
     const offsetMs = (timeline.times[to] ?? 0) - (timeline.times[row] ?? 0)
     const sign = offsetMs < 0 ? '−' : '+'
-    const name = laneName(timeline, timeline.lane[to] ?? 0)
+    const name = authorName(timeline, to)
     return h(
       'li',
       {},

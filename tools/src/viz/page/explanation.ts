@@ -327,7 +327,7 @@ function replicasAt(timeline: Timeline, row: number): Set<number> | null {
 }
 
 /** The voting members according to this server, or all servers if it logs none. */
-function membersAt(timeline: Timeline, row: number): readonly number[] {
+export function membersAt(timeline: Timeline, row: number): readonly number[] {
   const { members } = timeline.snapshot(timeline.lane[row] ?? 0, row).state
   if (Array.isArray(members)) return members
   return serverLanes(timeline).map((lane) => laneId(timeline, lane))

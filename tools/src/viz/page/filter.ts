@@ -1,4 +1,5 @@
 import { FLAG, UNRECOGNIZED } from '../shared/page-format.ts'
+import { citedRows } from './conflict.ts'
 import type { Timeline } from './timeline.ts'
 
 /** The search and the filters that hide events from the table. */
@@ -8,6 +9,8 @@ export interface Filters {
   /** Hides events that don't match the search. */
   readonly onlyFound: boolean
   readonly hideHeartbeats: boolean
+  /** Hides what happens when the test shuts its servers down. */
+  readonly hideTeardown?: boolean
   /** The server IDs, RPC methods and event kinds to hide. */
   readonly servers: readonly number[]
   readonly methods: readonly string[]
@@ -19,6 +22,7 @@ export interface Filters {
  */
 export const HIDE_REASONS = [
   'heartbeats',
+  'teardown',
   'servers',
   'methods',
   'events',
@@ -40,6 +44,7 @@ export const NO_FILTERS: Filters = {
   text: '',
   onlyFound: false,
   hideHeartbeats: false,
+  hideTeardown: false,
   servers: [],
   methods: [],
   events: [],
@@ -50,14 +55,14 @@ export const EMPTY_FILTER_RESULT: FilterResult = {
   rows: new Int32Array(),
   found: new Int32Array(),
   foundHidden: 0,
-  hidden: { heartbeats: 0, servers: 0, methods: 0, events: 0, text: 0 },
+  hidden: { heartbeats: 0, teardown: 0, servers: 0, methods: 0, events: 0, text: 0 },
 }
 
 /** Heartbeats drown out other events above this ratio, unless the run is short. */
 const NOISY_HEARTBEAT_RATIO = 0.4
 const NOISY_MIN_ROWS = 60
 
-/** By default, hide unrecognized lines, and heartbeats too if they dominate the run. */
+/** By default, hide the teardown, unrecognized lines, and heartbeats if they dominate. */
 export function defaultFilters(timeline: Timeline): Filters {
   let heartbeats = 0
   for (const flags of timeline.flags) if (flags & FLAG.heartbeat) heartbeats += 1
@@ -74,6 +79,7 @@ export function defaultFilters(timeline: Timeline): Filters {
   return {
     ...NO_FILTERS,
     hideHeartbeats: isNoisy,
+    hideTeardown: true,
     events: hideUnrecognized ? [UNRECOGNIZED] : [],
   }
 }
@@ -96,7 +102,8 @@ export function applyFilters(
   // In a text log, `term=3` is part of the message rather than a JSON field.
   if (foundRows && timeline.isPartial) timeline.message.find(filters.text, foundRows)
   const eventHidden = events.map((name) => filters.events.includes(name))
-  const hidden = { heartbeats: 0, servers: 0, methods: 0, events: 0, text: 0 }
+  const hidden = { ...EMPTY_FILTER_RESULT.hidden }
+  const cited = citedRows(timeline)
   const rows = new Int32Array(timeline.rows)
   const matchRows = new Int32Array(hits ? timeline.rows : 0)
   let shownCount = 0
@@ -106,7 +113,10 @@ export function applyFilters(
     const isHit = hits?.[row] === 1
     if (isHit) totalMatches += 1
     const isHeartbeat = ((timeline.flags[row] ?? 0) & FLAG.heartbeat) !== 0
-    if (filters.hideHeartbeats && isHeartbeat) hidden.heartbeats += 1
+    if (filters.hideHeartbeats && isHeartbeat && !cited.includes(row))
+      hidden.heartbeats += 1
+    else if (filters.hideTeardown && timeline.has(row, FLAG.teardown))
+      hidden.teardown += 1
     else if (laneHidden[timeline.lane[row] ?? 0]) hidden.servers += 1
     else if (methodHidden[timeline.method[row] ?? 0]) hidden.methods += 1
     else if (eventHidden[timeline.event[row] ?? 0]) hidden.events += 1

@@ -5,49 +5,54 @@ import type { TimelineHeader } from '../shared/page-format.ts'
 import { escapeControlChars, shorten } from '../shared/text.ts'
 import { interruption } from '../shared/verdict.ts'
 import { button, h, listen } from './dom.ts'
-import { countWithNoun, formatCount } from './labels.ts'
+import { authorName, countWithNoun, formatCount, rowText } from './labels.ts'
+import type { Timeline } from './timeline.ts'
 
 const MAX_LINE_LENGTH = 600
 
 type Select = (row: number) => void
 
-/** The first violation in full, and the rest behind a disclosure. */
+/** The first violation in full, and the rest and any warnings behind disclosures. */
 export function violationBox(
-  {
-    violations: [first, ...rest],
-    omitted = 0,
-  }: Pick<Analysis, 'violations' | 'omitted'>,
+  timeline: Timeline,
+  { violations: [first, ...rest], warnings, omitted = 0 }: Analysis,
   select: Select,
 ): HTMLElement | null {
   if (!first) return null
   return h(
     'div',
     { class: 'findings violations', role: 'alert' },
-    renderFinding(first, select),
-    rest.length > 0
-      ? disclosure(countWithNoun(rest.length, 'more violation'), rest, select, omitted)
-      : null,
+    renderFinding(timeline, first, select),
+    findingsList(timeline, 'more violation', rest, select, omitted),
+    findingsList(timeline, 'warning', warnings, select),
   )
 }
 
-export function warningBox({ warnings }: Analysis, select: Select): HTMLElement | null {
-  if (warnings.length === 0) return null
-  const invariants = [...new Set(warnings.map(({ invariant }) => invariant))]
-  const title = `${countWithNoun(warnings.length, 'warning')}: ${invariants.join(', ')}`
-  return h('div', { class: 'findings warnings' }, disclosure(title, warnings, select))
+export function warningBox(
+  timeline: Timeline,
+  { warnings }: Analysis,
+  select: Select,
+): HTMLElement | null {
+  const list = findingsList(timeline, 'warning', warnings, select)
+  return list && h('div', { class: 'findings warnings' }, list)
 }
 
-function disclosure(
-  title: string,
+/** A disclosure that counts the findings and names their invariants; null for none. */
+export function findingsList(
+  timeline: Timeline,
+  noun: string,
   findings: readonly Violation[],
   select: Select,
   omitted = 0,
-): HTMLElement {
+): HTMLElement | null {
+  if (findings.length === 0) return null
+  const invariants = [...new Set(findings.map(({ invariant }) => invariant))].join(', ')
+  const title = `${countWithNoun(findings.length, noun)}: ${escapeControlChars(invariants)}`
   const element = h('details', {}, h('summary', {}, title))
   return listen(element, {
     ontoggle: () => {
       if (element.childElementCount > 1) return
-      element.append(...findings.map((item) => renderFinding(item, select)))
+      element.append(...findings.map((item) => renderFinding(timeline, item, select)))
       if (omitted > 0)
         element.append(
           h(
@@ -61,6 +66,7 @@ function disclosure(
 }
 
 function renderFinding(
+  timeline: Timeline,
   { invariant, message, evidence }: Violation,
   select: Select,
 ): HTMLElement {
@@ -74,7 +80,7 @@ function renderFinding(
       escapeControlChars(message),
     ),
     definitionLine(invariant),
-    ...evidence.map((line) => evidenceLine(line, select)),
+    ...evidence.map((line) => evidenceLine(timeline, line, select)),
   )
 }
 
@@ -83,7 +89,16 @@ export function definitionLine(invariant: string): HTMLElement | null {
   return definition === null ? null : h('p', { class: 'definition' }, definition)
 }
 
-function evidenceLine({ file, line, row, text }: Evidence, select: Select): HTMLElement {
+function evidenceLine(
+  timeline: Timeline,
+  { file, line, row, text }: Evidence,
+  select: Select,
+): HTMLElement {
+  // Our own lines are JSON, which nobody wrote to be read.
+  const quote =
+    timeline.header.source === 'raft'
+      ? `${authorName(timeline, row)}: ${rowText(timeline, row)[2]}`
+      : escapeControlChars(shorten(text, MAX_LINE_LENGTH))
   return h(
     'p',
     { class: 'evidence' },
@@ -91,7 +106,7 @@ function evidenceLine({ file, line, row, text }: Evidence, select: Select): HTML
       title: 'Go to this line',
     }),
     ' ',
-    h('code', {}, escapeControlChars(shorten(text, MAX_LINE_LENGTH))),
+    h('code', {}, quote),
   )
 }
 

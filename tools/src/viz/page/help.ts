@@ -30,9 +30,13 @@ export function helpDialog(commands: readonly KeyCommand[]): HTMLDialogElement {
 /** Explains the colors, letters and arrows to a newcomer. */
 export function renderLegend(
   chapter: string | null,
-  { methods, lanes, outsiders }: Pick<TimelineHeader, 'methods' | 'lanes' | 'outsiders'>,
+  {
+    methods,
+    operations,
+    outsiders,
+  }: Pick<TimelineHeader, 'methods' | 'operations' | 'outsiders'>,
 ): HTMLElement {
-  const hasClients = lanes.some(({ kind, id }) => kind === 'client' && id !== -1)
+  const hasClients = operations.length > 0
   return h(
     'details',
     { class: 'legend' },

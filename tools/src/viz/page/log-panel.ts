@@ -1,6 +1,7 @@
 /** Draws every server's log like Figure 6 of the paper, as boxes under their indexes. */
 import { escapeControlChars } from '../shared/text.ts'
 import { h } from './dom.ts'
+import { committedNode } from './entry-history.ts'
 import { abbreviate, formatCount, isNumeric, roleName, serverLabel } from './labels.ts'
 import { abbreviateIndex } from './state-panel.ts'
 import {
@@ -66,11 +67,17 @@ export function renderLogs(
   const focus = options.focus ?? changedIndex(timeline, row)
   const { window, entryWidth } = fitWindow(timeline, servers, options.width, focus)
   const reference = referenceNodes(timeline, leader ? [leader] : servers, window)
-  // A committed entry is the right one, even if a buggy leader has another.
+  // An entry that a majority had when it committed is the right one, even if a buggy
+  // leader has another. Any other commit is the bug.
   for (const { log, state } of servers) {
     const to = Math.min(window.to, state.commitIndex ?? -1)
-    for (const { index, node } of timeline.entries(log, window.from, to))
-      reference.set(index, node)
+    for (const { index, node } of timeline.entries(log, window.from, to)) {
+      if (reference.get(index) === node) continue
+      reference.set(
+        index,
+        committedNode(timeline, index, row) ?? reference.get(index) ?? node,
+      )
+    }
   }
   const indexes = Array.from(
     { length: window.to - window.from + 1 },
@@ -228,7 +235,7 @@ function logCells(
     const box = h(
       'div',
       { class: 'entry folded' },
-      `snapshot replaces ${first}–${abbreviateIndex(compacted) ?? compacted}`,
+      `${first}–${abbreviateIndex(compacted) ?? compacted} compacted`,
     )
     box.title = `The entries up to ${compacted} have been compacted into a snapshot`
     prefix.append(box)
@@ -313,7 +320,7 @@ function entryBox(
     `entry ${index}, term ${term}: ${command}`,
     isCommitted ? `(committed${isApplied ? ' and applied' : ''})` : '',
     differs
-      ? '(differs from what is committed, or else from the leader or most logs)'
+      ? '(differs from what a majority committed, or else from the leader or most logs)'
       : '',
   ]
     .filter(Boolean)

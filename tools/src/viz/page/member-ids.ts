@@ -1,25 +1,13 @@
-const LEADING_HASH = /^[0-9a-f]{12,}(?= )/
+import type { Lane } from '../shared/page-format.ts'
 
 /** Shows member names in place of the hashes that some servers go by in their messages. */
 export class MemberIds {
-  private readonly idByName = new Map<string, string>()
+  private readonly idByName: ReadonlyMap<string, string>
 
-  /**
-   * A hash is a server's ID if all its role changes start with it, and nobody else's do.
-   *
-   * @param roleChanges messages by server name.
-   */
-  constructor(roleChanges: ReadonlyMap<string, readonly string[]>) {
-    const claims = [...roleChanges].map(([name, messages]) => ({
-      name,
-      ids: new Set(messages.map((message) => LEADING_HASH.exec(message)?.[0])),
-    }))
-    for (const { name, ids } of claims) {
-      const [id] = ids
-      if (id === undefined || ids.size > 1) continue
-      const isShared = claims.some((other) => other.name !== name && other.ids.has(id))
-      if (!isShared) this.idByName.set(name, id)
-    }
+  constructor(lanes: readonly Lane[]) {
+    this.idByName = new Map(
+      lanes.flatMap(({ label, hash }) => (hash ? [[label, hash]] : [])),
+    )
   }
 
   /** Also drops the author's ID from the start, since the row already names the author. */

@@ -26,6 +26,8 @@ export type MomentKind = keyof typeof MOMENT_ICONS
 export interface Moment {
   readonly kind: MomentKind
   readonly row: number
+  /** For several events: the last of them. */
+  readonly lastRow?: number
   /** One sentence, without its period. */
   readonly text: string
 }
@@ -53,6 +55,7 @@ const ELECTION_KINDS: ReadonlySet<MomentKind> = new Set([
 interface Group {
   readonly kind: MomentKind
   row: number
+  lastRow: number
   readonly items: unknown[]
   readonly describe: () => string
 }
@@ -67,8 +70,8 @@ export class MomentList {
     this.timeline = timeline
   }
 
-  add(kind: MomentKind, row: number, text: string): void {
-    this.push({ kind, row, items: [], describe: () => text })
+  add(kind: MomentKind, row: number, text: string, lastRow = row): void {
+    this.push({ kind, row, lastRow, items: [], describe: () => text })
   }
 
   /** Says something of a server. Within the scope, others may join the sentence. */
@@ -79,11 +82,8 @@ export class MomentList {
     predicate: string,
     scope?: Scope,
   ): void {
-    const describe = (lanes: readonly number[]) => {
-      const verb =
-        new Set(lanes).size > 1 ? predicate.replace(/^was\b/, 'were') : predicate
-      return `${serverNames(this.timeline, lanes)} ${verb}`.replace(' ,', ',')
-    }
+    const describe = (lanes: readonly number[]) =>
+      `${serverNames(this.timeline, lanes)} ${predicate}`
     if (scope) this.group<number>(predicate, kind, row, scope, describe).push(lane)
     else this.add(kind, row, describe([lane]))
   }
@@ -95,17 +95,19 @@ export class MomentList {
     row: number,
     scope: Scope,
     describe: (items: readonly T[]) => string,
+    lastRow = row,
   ): T[] {
     const existing = this.latest.get(key)
     if (existing && this.isInScope(existing.row, row, scope)) {
       // What happens at once is best seen when all of it has happened.
       if (scope === 'instant') existing.row = row
+      existing.lastRow = Math.max(existing.lastRow, lastRow)
       return existing.items as T[]
     }
     const items: T[] = []
     this.latest.set(
       key,
-      this.push({ kind, row, items, describe: () => describe(items) }),
+      this.push({ kind, row, lastRow, items, describe: () => describe(items) }),
     )
     return items
   }
@@ -113,8 +115,10 @@ export class MomentList {
   finish(): Moment[] {
     const moments: Moment[] = []
     let elections: Moment[] = []
-    for (const { kind, row, describe } of this.groups.sort((a, b) => a.row - b.row)) {
-      const moment = { kind, row, text: describe() }
+    for (const { kind, row, lastRow, describe } of this.groups.sort(
+      (a, b) => a.row - b.row,
+    )) {
+      const moment = { kind, row, lastRow, text: describe() }
       if (ELECTION_KINDS.has(kind)) elections.push(moment)
       else {
         for (const earlier of this.collapse(elections)) moments.push(earlier)
@@ -156,7 +160,7 @@ export class MomentList {
     const text = `${leaders.length - 2} more leaders were elected in ${terms}`
     return [
       ...elections.filter(({ row }) => row <= first.row),
-      { ...second, text },
+      { ...second, lastRow: leaders.at(-2)?.row ?? second.row, text },
       ...elections.filter(({ row }) => row >= last.row),
     ]
   }
@@ -196,16 +200,14 @@ export function describeEntries(
   if (entries.length === 0) return range
   // Quotes keep a command such as 42 from reading as an index.
   const commands = entries.map((entry) =>
-    isCommand(entry) && !/^[a-z]+ /.test(entry.command)
-      ? `“${entry.command}”`
-      : entry.command,
+    entry.kind === 'text' ? `“${entry.command}”` : entry.command,
   )
   return `${range} (${commands.join(', ')})`
 }
 
 /** False for a no-op or a configuration. */
-export function isCommand({ command }: LogEntry): boolean {
-  return !/^(no-op$|members |(add|remove) server )/.test(command)
+export function isCommand({ kind }: LogEntry): boolean {
+  return kind !== 'no-op' && kind !== 'configuration'
 }
 
 export function capitalize(text: string): string {

@@ -43,7 +43,9 @@ export function addElections(timeline: Timeline, moments: MomentList): void {
   )) {
     const terms = rangeText('term', timeline.term[row] ?? 0, timeline.term[lastRow] ?? 0)
     const predicate = `${condition}campaigned in ${terms} without winning`
-    moments.addAbout('campaign', row, lane, predicate, 'stretch')
+    const describe = (lanes: readonly number[]) =>
+      serverNames(timeline, lanes) + predicate
+    moments.group(predicate, 'campaign', row, 'stretch', describe, lastRow).push(lane)
   }
   addPreVotes(timeline, moments)
 }
@@ -63,11 +65,11 @@ function addLeader(timeline: Timeline, moments: MomentList, row: number): void {
   )
 }
 
-/** Says why a server is on its own, if it is. */
+/** Follows a server's name, and says why it is on its own, if it is. */
 function conditionAt(timeline: Timeline, lane: number, row: number): string {
   const kinds = timeline.faultsAt(lane, row).map(({ kind }) => kind)
   if (kinds.includes('disconnect')) return ', isolated, '
-  return kinds.includes('partition') ? ', partitioned, ' : ''
+  return kinds.includes('partition') ? ', partitioned, ' : ' '
 }
 
 /** A server that followed a leader in between starts a new streak. */
@@ -93,12 +95,8 @@ function addPreVotes(timeline: Timeline, moments: MomentList): void {
       const [first = NONE] = failed
       if (failed.length < 2) return
       const predicate = `asked for pre-votes ${failed.length} times, but stayed in term ${timeline.term[first]}`
-      moments.addAbout(
-        'campaign',
-        first,
-        lane,
-        conditionAt(timeline, lane, first) + predicate,
-      )
+      const subject = serverNames(timeline, [lane]) + conditionAt(timeline, lane, first)
+      moments.add('campaign', first, subject + predicate, failed.at(-1))
     }
     for (const [i, row] of rows.entries()) {
       const event = timeline.event[row]
@@ -107,12 +105,12 @@ function addPreVotes(timeline: Timeline, moments: MomentList): void {
         timeline.methodName(rows[i + 1] ?? NONE) === 'PreVote'
       )
         failed.push(row)
-      const isCandidate =
-        event === EVENT.role && roleName(timeline.role[row] ?? 0) === 'Candidate'
+      const changesTerm = timeline.changesTerm(row)
       const hearsLeader =
         event === EVENT.receive && timeline.methodName(row) === 'AppendEntries'
-      if (!isCandidate && !hearsLeader) continue
-      if (isCandidate) failed.pop()
+      if (!changesTerm && !hearsLeader) continue
+      // The last pre-vote won, or it brought news of a later term.
+      if (changesTerm) failed.pop()
       endStreak()
       if (failed.length > 0) failed = []
     }

@@ -7,7 +7,7 @@ import { floorIndex, type Timeline } from './timeline.ts'
 
 /** How many moments to show before and after the current one. */
 const REACH = 150
-const MAX_TEXT_LENGTH = 300
+const MAX_TEXT_LENGTH = 500
 
 /** One link per moment. The list is one tab stop; arrows move in it. */
 export class StoryList {
@@ -91,16 +91,20 @@ export class StoryList {
 
 export function momentLink(
   timeline: Timeline,
-  { kind, row, text }: Moment,
+  { kind, row, lastRow = row, text }: Moment,
   select: (row: number) => void,
 ): HTMLElement {
-  const elapsed = `${formatCount(Math.round(timeline.times[row] ?? 0))} ms`
+  const { clock, times } = timeline
+  const [from, to] = [row, lastRow].map((at) =>
+    clock.isWallClock ? clock.label(at) : formatCount(Math.round(times[at] ?? 0)),
+  )
+  const when = `${from}${to === from ? '' : `–${to}`}${clock.isWallClock ? '' : ' ms'}`
   const link = h(
     'button',
     { type: 'button', class: `moment moment-${kind}` },
     h('span', { class: 'icon', 'aria-hidden': 'true' }, MOMENT_ICONS[kind]),
     h('span', {}, escapeControlChars(shorten(text, MAX_TEXT_LENGTH))),
-    h('small', {}, timeline.clock.isWallClock ? timeline.clock.label(row) : elapsed),
+    h('small', {}, when),
   )
   return listen(link, { onclick: () => select(row) })
 }

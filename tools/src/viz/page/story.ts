@@ -1,7 +1,11 @@
 /** Tells a run as a short list of the moments that matter. It doesn't touch the DOM. */
-import { defineInvariant, invariantIn } from '../../testlog/invariants.ts'
-import { describeFault } from '../shared/fault-kinds.ts'
-import { type FaultEvent, FLAG, type OperationSpan } from '../shared/page-format.ts'
+import { describeFault, serverFaultVerb } from '../shared/fault-kinds.ts'
+import {
+  type FaultEvent,
+  FLAG,
+  type MembershipChange,
+  type OperationSpan,
+} from '../shared/page-format.ts'
 import { countWithNoun, roleName } from './labels.ts'
 import {
   capitalize,
@@ -55,12 +59,16 @@ class Story {
   private readonly lagging = new Set<number>()
   /** By lane: the last index in the snapshot that it is taking. */
   private readonly taking = new Map<number, number>()
+  private readonly membershipChanges: ReadonlyMap<number, MembershipChange>
   private readonly faultEnds: ReadonlySet<number>
 
   constructor(timeline: Timeline) {
     this.timeline = timeline
     this.moments = new MomentList(timeline)
     this.committed = timeline.first - 1
+    this.membershipChanges = new Map(
+      timeline.header.membershipChanges?.map((change) => [change.node, change]),
+    )
     this.faultEnds = new Set(timeline.header.faults.map(({ toRow }) => toRow))
   }
 
@@ -79,6 +87,7 @@ class Story {
     for (let row = 0; row < timeline.rows; row += 1) {
       const lane = timeline.lane[row] ?? 0
       const event = timeline.event[row]
+      if (timeline.has(row, FLAG.teardown)) continue
       if (event === EVENT.fault) this.addFault(row, faults.get(row))
       else if (event === EVENT.return) this.addOperation(returns.get(row))
       else if (event === EVENT.append) this.addAppend(row, lane)
@@ -97,11 +106,9 @@ class Story {
           'started, but never became a member',
         )
     }
-    const [violation] = analysis?.violations ?? []
-    const invariant = violation?.invariant ?? invariantIn(failure?.message ?? '')
-    const isViolation = violation !== undefined || defineInvariant(invariant) !== null
-    const reason = isViolation ? `${invariant} was violated` : 'The test failed'
-    if (violation || failure) moments.add('failure', timeline.openingRow, reason)
+    const invariant = failure?.invariant ?? analysis?.violations[0]?.invariant
+    const reason = invariant ? `${invariant} was violated` : 'The test failed'
+    if (invariant || failure) moments.add('failure', timeline.openingRow, reason)
     return moments.finish()
   }
 
@@ -112,7 +119,6 @@ class Story {
     const lane = timeline.laneOfServer(peer ?? NONE)
     const isEnd = this.faultEnds.has(row)
     if (isEnd) this.noteLagging(row)
-    const text = describeFault(fault, '', timeline.message.at(row))
     // Tests repair everything at the end, whether or not it was broken.
     if (!isEnd && ['heal', 'reconnect', 'mend', 'reliable'].includes(kind)) return
     if (kind === 'restart' && lane !== NONE) this.addRestart(row, lane)
@@ -122,9 +128,14 @@ class Story {
         `${describeLinks(timeline, all)} ${all.length > 1 ? 'were' : 'was'} ${verb}`
       if (from !== to)
         moments.group(kind, 'fault', row, 'instant', describe).push([from, to])
-    } else if (lane !== NONE && text.startsWith(' '))
-      moments.addAbout('fault', row, lane, text.trim(), 'instant')
-    else moments.add('fault', row, capitalize(describeFault(fault, undefined, text)))
+    } else if (lane !== NONE && serverFaultVerb(kind) !== null) {
+      const describe = (lanes: readonly number[]) =>
+        `${serverNames(timeline, lanes)} ${serverFaultVerb(kind, new Set(lanes).size)}`
+      moments.group(kind, 'fault', row, 'instant', describe).push(lane)
+    } else {
+      const text = describeFault(fault, undefined, timeline.message.at(row))
+      moments.add('fault', row, capitalize(text))
+    }
   }
 
   private noteLagging(row: number): void {
@@ -190,9 +201,8 @@ class Story {
     const isCommittedBy = (at: number) =>
       index <= (timeline.stateAt(lane, Math.min(at, reignEnd)).commitIndex ?? NONE)
     const entry = timeline.entry(timeline.logAt(lane, row))
-    const [, verb, id] = /^(add|remove) server (\d+)$/.exec(entry.command) ?? []
-    if (verb && id)
-      this.addMembershipChange(row, verb, Number(id), isCommittedBy(reignEnd))
+    const change = this.membershipChanges.get(entry.node)
+    if (change) this.addMembershipChange(row, change, isCommittedBy(reignEnd))
     const deadline = floorIndex(
       timeline.times,
       (timeline.times[row] ?? 0) + SLOW_COMMIT_MS,
@@ -209,8 +219,7 @@ class Story {
 
   private addMembershipChange(
     row: number,
-    verb: string,
-    id: number,
+    { verb, server: id }: MembershipChange,
     isCommitted: boolean,
   ): void {
     const { timeline } = this
@@ -260,6 +269,11 @@ class Story {
   private addSnapshot(row: number, lane: number): void {
     const { timeline, moments } = this
     const { lastApplied = 0 } = timeline.stateAt(lane, row)
+    // A buggy install may move only one of these.
+    const reached = (at: number) => {
+      const { lastApplied: applied = 0, firstLogIndex = 1 } = timeline.stateAt(lane, at)
+      return Math.max(applied, firstLogIndex - 1)
+    }
     if (roleName(timeline.role[row] ?? 0) === 'Dead') return
     if (timeline.has(row, FLAG.compaction)) {
       const describe = (all: readonly { lane: number; index: number }[]) => {
@@ -273,8 +287,8 @@ class Story {
       }
       const index = this.taking.get(lane) ?? lastApplied
       moments.group('taken', 'snapshot', row, 'stretch', describe).push({ lane, index })
-    } else if (lastApplied > (timeline.stateAt(lane, row - 1).lastApplied ?? 0)) {
-      const predicate = `installed the leader’s snapshot, up to entry ${lastApplied}`
+    } else if (reached(row) > reached(row - 1)) {
+      const predicate = `installed the leader’s snapshot, up to entry ${reached(row)}`
       moments.addAbout('install', row, lane, predicate)
       this.lagging.delete(lane)
     } else this.taking.set(lane, lastApplied)
@@ -292,8 +306,12 @@ class Story {
     const { outcome, toRow, retries = 0 } = operation
     const kind = retries > 0 ? 'retry' : 'client'
     this.moments
-      .group<OperationSpan>(`${kind} ${outcome}`, kind, toRow, 'stretch', (all) =>
-        describeOperations(this.timeline, all),
+      .group<OperationSpan>(
+        `${kind} ${outcome}`,
+        kind,
+        toRow,
+        'stretch',
+        describeOperations,
       )
       .push(operation)
   }
@@ -322,13 +340,10 @@ function describeLinks(timeline: Timeline, links: readonly Link[]): string {
 }
 
 /** Describes operations that have the same outcome, and were all retried or all not. */
-export function describeOperations(
-  timeline: Timeline,
-  all: readonly OperationSpan[],
-): string {
-  const [{ lane, outcome, retries = 0 }] = all as [OperationSpan]
-  const isOneClient = all.every((operation) => operation.lane === lane)
-  const name = isOneClient ? `Client ${timeline.header.lanes[lane]?.label}` : 'Clients'
+export function describeOperations(all: readonly OperationSpan[]): string {
+  const [{ client, outcome, retries = 0 }] = all as [OperationSpan]
+  const isOneClient = all.every((operation) => operation.client === client)
+  const name = isOneClient ? `Client ${client}` : 'Clients'
   const what =
     all.length > MAX_LISTED_OPERATIONS
       ? countWithNoun(all.length, 'operation')

@@ -287,6 +287,7 @@ function hiddenText(
 ): string {
   const names: Record<HideReason, string> = {
     heartbeats: 'heartbeat events',
+    teardown: 'at shutdown',
     servers: `on server ${filters.servers.map((id) => serverLabel(timeline, id)).join(', ')}`,
     methods: `in ${filters.methods.join(', ')}`,
     events:

@@ -19,6 +19,24 @@ export function kindEndedBy({ kind, rate, over }: Fault): string | null {
   return ENDED_KINDS.get(kind) ?? (marksEnd ? kind : null)
 }
 
+/** By kind of fault: what it does to one server, and to several if the words differ. */
+const SERVER_VERBS: ReadonlyMap<string, readonly [one: string, several?: string]> =
+  new Map([
+    ['crash', ['crashed']],
+    ['pause', ['was paused', 'were paused']],
+    ['resume', ['resumed']],
+    ['disconnect', ['was isolated', 'were isolated']],
+    ['reconnect', ['was reconnected', 'were reconnected']],
+    ['drop-calls', ['began to lose its requests', 'began to lose their requests']],
+    ['slow-machine', ['became slow']],
+  ])
+
+/** What follows the servers' names; null for a fault that needs other words. */
+export function serverFaultVerb(kind: string, count = 1): string | null {
+  const [one = null, several = one] = SERVER_VERBS.get(kind) ?? []
+  return count > 1 ? several : one
+}
+
 /**
  * Says that a fault began or ended.
  *
@@ -32,33 +50,21 @@ export function describeFault(
   const { kind, from, to, groups = [], rate } = fault
   const link = `the link from ${from} to ${to}`
   const sides = groups.filter((ids) => ids.length > 0)
+  const verb = serverFaultVerb(kind)
+  if (verb !== null) return `${server} ${verb}`
   switch (kind) {
-    case 'crash':
-      return `${server} crashed`
-    case 'pause':
-      return `${server} was paused`
-    case 'disconnect':
-      return `${server} was isolated`
     case 'partition':
       return `the network was partitioned into ${sides.map((ids) => `{${ids.join(', ')}}`).join(' ')}`
     case 'cut':
       return `${link} was cut`
-    case 'drop-calls':
-      return `${server} began to lose its requests`
     case 'unreliable':
       return 'the network became unreliable'
     case 'clock':
       return `${server}'s clock was set to ${rate}× speed`
     case 'slow-link':
       return `${link} became slow`
-    case 'slow-machine':
-      return `${server} became slow`
     case 'slow-disk':
       return `${server}'s disk became slow`
-    case 'reconnect':
-      return `${server} was reconnected`
-    case 'resume':
-      return `${server} resumed`
     case 'heal':
       return 'the network healed'
     case 'reliable':

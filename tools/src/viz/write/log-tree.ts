@@ -1,9 +1,16 @@
+import { isOperation } from '../../testlog/command.ts'
 import {
   describeMembershipChange,
   entryConfiguration,
 } from '../../testlog/configuration.ts'
+import type { LoggedConfiguration } from '../../testlog/event.ts'
 import type { LoggedEntry } from '../shared/event.ts'
-import { INDEX_RADIX } from '../shared/page-format.ts'
+import {
+  ENTRY_KINDS,
+  type EntryKind,
+  INDEX_RADIX,
+  type MembershipChange,
+} from '../shared/page-format.ts'
 import { Column, TextColumn } from './columns.ts'
 import { entryCommandText } from './event-summary.ts'
 
@@ -22,6 +29,8 @@ export class LogTree {
   readonly indexes = new Column()
   readonly highIndexes = new Column()
   readonly terms = new Column()
+  readonly kinds = new Column()
+  readonly membershipChanges: MembershipChange[] = []
   /** Logs rarely diverge, so most nodes have one child, which needs no key. */
   private readonly firstChildren = new Column()
   private readonly laterChildren = new Map<string, number>()
@@ -33,7 +42,7 @@ export class LogTree {
   private readonly nodesByEntry = new Map<string, number>()
 
   constructor() {
-    this.addNode(-1, 0, 0, '')
+    this.addNode(-1, 0, 0, '', 'unknown')
   }
 
   /** Appends entries to the log at `head`, replacing any from their first index on. */
@@ -44,15 +53,38 @@ export class LogTree {
     for (const entry of entries) {
       const { index, term, command } = entry
       const configuration = entryConfiguration(entry)
-      if (!configuration)
-        node = this.ensureChild(node, index, term, entryCommandText(command))
+      if (configuration) node = this.ensureConfiguration(node, entry, configuration)
       else {
-        const change = describeMembershipChange(configuration, this.membersAt(node))
-        node = this.ensureChild(node, index, term, change)
-        const ids = configuration.members.map(({ id }) => id)
-        this.members.set(node, ids)
+        const kind =
+          command === null ? 'no-op' : isOperation(command) ? 'operation' : 'text'
+        node = this.ensureChild(node, index, term, entryCommandText(command), kind)
       }
     }
+    return node
+  }
+
+  private ensureConfiguration(
+    parent: number,
+    { index, term }: LoggedEntry,
+    configuration: LoggedConfiguration,
+  ): number {
+    const before = this.membersAt(parent)
+    const text = describeMembershipChange(configuration, before)
+    const node = this.ensureChild(parent, index, term, text, 'configuration')
+    if (this.members.has(node)) return node
+    const ids = configuration.members.map(({ id }) => id)
+    this.members.set(node, ids)
+    const added = ids.filter((id) => before && !before.includes(id))
+    const [server, ...more] = [
+      ...added,
+      ...(before ?? []).filter((id) => !ids.includes(id)),
+    ]
+    if (server !== undefined && more.length === 0)
+      this.membershipChanges.push({
+        node,
+        verb: added.length > 0 ? 'add' : 'remove',
+        server,
+      })
     return node
   }
 
@@ -80,7 +112,9 @@ export class LogTree {
   /** The log ending at this entry, for a server that received it through a snapshot. */
   endingWith(index: number, term: number): number {
     const existing = this.nodesByEntry.get(`${index} ${term}`)
-    return existing ?? this.ensureChild(EMPTY_LOG, index, term, 'in a snapshot')
+    return (
+      existing ?? this.ensureChild(EMPTY_LOG, index, term, 'in a snapshot', 'unknown')
+    )
   }
 
   /** Whether a log ends with this entry. */
@@ -105,27 +139,35 @@ export class LogTree {
     index: number,
     term: number,
     command: string,
+    kind: EntryKind,
   ): number {
     const first = this.firstChildren.at(parent)
     if (first === EMPTY_LOG) {
       this.firstChildren.set(parent, this.parents.length)
-      return this.addNode(parent, index, term, command)
+      return this.addNode(parent, index, term, command, kind)
     }
     if (this.endsWith(first, index, term) && this.commands.at(first) === command)
       return first
     const key = `${parent} ${index} ${term} ${command}`
     const node =
-      this.laterChildren.get(key) ?? this.addNode(parent, index, term, command)
+      this.laterChildren.get(key) ?? this.addNode(parent, index, term, command, kind)
     this.laterChildren.set(key, node)
     return node
   }
 
-  private addNode(parent: number, index: number, term: number, command: string): number {
+  private addNode(
+    parent: number,
+    index: number,
+    term: number,
+    command: string,
+    kind: EntryKind,
+  ): number {
     const node = this.parents.length
     this.parents.push(parent)
     this.indexes.push(index % INDEX_RADIX)
     this.highIndexes.push(Math.trunc(index / INDEX_RADIX))
     this.terms.push(term)
+    this.kinds.push(ENTRY_KINDS.indexOf(kind))
     this.commands.push(command)
     const key = `${index} ${term}`
     if (!this.nodesByEntry.has(key)) this.nodesByEntry.set(key, node)

@@ -44,13 +44,17 @@ export class RowTexts {
    * @param change the membership change in the entry that the event applies.
    */
   add(
-    event: RunEvent,
+    line: RunEvent,
     prefix: string,
     state: State | null,
     change: string | null = null,
   ): void {
     const { context } = this
-    const kind = event.event
+    const kind = line.event
+    // The banner and the details have the rest of a violation's message.
+    const isViolation =
+      kind === 'test-end' ? line.error?.invariant : kind === 'check' && line.invariant
+    const event = isViolation ? { ...line, msg: line.msg.split('\n', 1)[0] ?? '' } : line
     // Both kinds of event arrived in the version that made this distinction.
     context.tellsSaved ||=
       kind === 'start' || (kind === 'persist' && event.index !== undefined)

@@ -126,8 +126,7 @@ test('a write with a lower version is shown with the operation it contradicts', 
 })
 
 test('the timeline of a linearizability failure links to the history page', async () => {
-  const message =
-    'Linearizability: no order\n  picture: file:///a/history.html\n  replay: x'
+  const error = { message: 'no order', history: 'file:///a/history.html' }
   const log = [
     { event: 'test-start', time: 0, test: 'one', servers: 1, msg: '' },
     {
@@ -135,7 +134,7 @@ test('the timeline of a linearizability failure links to the history page', asyn
       time: 1,
       test: 'one',
       status: 'fail',
-      error: { message },
+      error,
       msg: '',
     },
   ]

@@ -79,6 +79,42 @@ test.each([1400, 390])(
   },
 )
 
+test('an older log gets one banner, and no guess at the events', async () => {
+  const second = { ...LEADER, server: 1 }
+  const check = {
+    ...CHECK,
+    invariant: 'Election Safety',
+    msg: 'Election Safety: servers 0 and 1 lead term 1',
+  }
+  const page = await open(
+    await writeTimelinePage('old', logOf(START, LEADER, second, check, fail(check.msg))),
+  )
+  expect(await page.locator('.banner :is(.failure, .findings)').count()).toBe(1)
+  expect(await textOf(page.locator('.banner'))).toContain('This invariant requires')
+  expect(await page.locator('.conflict').count()).toBe(0)
+})
+
+test.each([
+  ['by one server alone', [1, 1, 1, 0, 1], [3]],
+  ['by a minority', [0, 0, 0, 1, 1], [3, 4]],
+])('the logs mark an entry that was committed %s', async (name, terms, red) => {
+  const appends = terms.map((term, server) => ({
+    event: 'append',
+    server,
+    entries: [{ index: 1, term, command: 'x' }],
+  }))
+  const commits = [0, 3].map((server) => ({
+    event: 'commit',
+    server,
+    state: { commitIndex: 1 },
+  }))
+  const page = await open(
+    await writeTimelinePage(name, logOf(START, ...appends, ...commits, fail('no'))),
+  )
+  const rows = await page.locator('.logs tr:has(.differs) th').allTextContents()
+  expect(rows.map((text) => text.trim())).toEqual(red.map((id) => `S${id}`))
+})
+
 test.each([
   ['simulated', /^Replay: \.\/again/],
   ['grpc', /^Run again \(.*will differ\): \.\/again/],

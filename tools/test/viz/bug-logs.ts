@@ -1,0 +1,37 @@
+import { join } from 'node:path'
+import { generateSchedule } from '../../src/explore/generate.ts'
+import { loadPart } from '../../src/explore/load.ts'
+import { runSchedule } from '../../src/explore/run.ts'
+import { STABLE_SEEDS } from '../../src/explore/schedule.ts'
+import { generatorOptionsFor } from '../../src/explore/search.ts'
+import { shrink } from '../../src/explore/shrink.ts'
+import { logCase } from '../../src/explore/timeline.ts'
+import { compileWithBug, findGalleryBug } from '../../src/parts/gallery-bugs.ts'
+import { readPuzzleSeeds } from '../../src/puzzle/puzzles.ts'
+
+/** A fraction of the usual effort, which is quick and leaves the pages crowded. */
+const SHRINK_EVENTS = 30_000
+const MAX_SEEDS = 10_000
+
+/** Logs the failing run that a gallery bug's puzzle starts from. @returns the log's path. */
+export async function logBug(name: string, folder: string): Promise<string> {
+  const bug = findGalleryBug(name)
+  const part = await loadPart(await compileWithBug(bug))
+  const firstSeed = readPuzzleSeeds()[name]?.seed ?? 1
+  const options = {
+    ...generatorOptionsFor(part, { duration: 5, lease: bug.lease }),
+    ...STABLE_SEEDS,
+    mayMixTimeouts: bug.mixedTimeouts,
+  }
+  for (let seed = firstSeed; seed < firstSeed + MAX_SEEDS; seed += 1) {
+    const schedule = generateSchedule(seed, options, part)
+    const { violation } = await runSchedule(part, schedule)
+    if (!violation) continue
+    const shrunk = await shrink(part, schedule, violation, SHRINK_EVENTS)
+    const found = { ...shrunk, part: bug.part, mistake: name, foundWithSeed: seed }
+    const log = join(folder, 'run.log')
+    await logCase(part, found, log, `npm run gallery -- run ${name}`)
+    return log
+  }
+  throw new Error(`no seed exposes ${name}`)
+}
