@@ -97,6 +97,17 @@ const ISOLATED_LEADER: Recording = {
   ],
 }
 
+/** A majority elects a new leader, while server 4 still hears the old one. */
+const LOYAL_FOLLOWER: Recording = {
+  part: 7,
+  servers: 5,
+  seed: 1,
+  actions: [
+    { do: 'timeout', at: 100, server: 1 },
+    ...[0, 2, 3].map((other) => ({ do: 'cut', at: 400, server: 1, other }) as const),
+  ],
+}
+
 /** Servers join and leave, and leadership is transferred. */
 const MEMBERSHIP_CHANGES: Recording = {
   part: 7,
@@ -126,6 +137,7 @@ async function traceAllRecordings(part: Part): Promise<TracedEvent[]> {
     CLIENT_OUTCOMES,
     SNAPSHOT_CATCH_UP,
     ISOLATED_LEADER,
+    LOYAL_FOLLOWER,
     MEMBERSHIP_CHANGES,
     ...SCENES.map(({ recording }) => recording),
   ]
@@ -276,6 +288,8 @@ test('every rule fires, and only for the expected kinds of event', {
     hearPreVote: 'receive PreVote request',
     wouldVote: 'send PreVote reply',
     wouldNotVote: 'send PreVote reply',
+    ignorePreVote: 'note',
+    ignoreCandidate: 'note',
     countPreVotes: 'receive PreVote reply',
     handOver: 'send TimeoutNow request',
     standAtOnce: 'receive TimeoutNow request, send TimeoutNow reply',

@@ -22,6 +22,8 @@ const RULE_ANCHORS: Readonly<Record<RuleName, CodeAnchor | null>> = {
   hearPreVote: { symbol: 'preVote', line: 'this.heardLeaderRecently()' },
   wouldVote: { symbol: 'preVote', line: '> this.currentTerm' },
   wouldNotVote: { symbol: 'preVote', line: '> this.currentTerm' },
+  ignorePreVote: { symbol: 'preVote', line: 'this.heardLeaderRecently()' },
+  ignoreCandidate: { symbol: 'requestVote', line: 'this.heardLeaderRecently()' },
   countPreVotes: { symbol: 'onVoteReply', line: 'this.countVotes(' },
   handOver: { file: 'handover.ts', symbol: 'askForElection', line: 'timeoutNow(' },
   standAtOnce: { symbol: 'timeoutNow', line: 'this.startElection(true)' },

@@ -47,7 +47,7 @@ const INITIAL_STATE: State = {
 
 /** The fields that we log with each kind of event. Its message or details cover them. */
 const OWN_FIELDS: Readonly<Record<KnownEvent, readonly string[]>> = {
-  note: ['reason'],
+  note: ['reason', 'ignored'],
   'test-start': ['part', 'seed', 'network', 'servers', 'replay'],
   'test-end': ['status', 'durationMs', 'error', 'evidence'],
   role: [],

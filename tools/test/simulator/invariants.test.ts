@@ -258,7 +258,7 @@ test.each([
   [
     lines(pairs('1')),
     lines(pairs('2')),
-    'key "k" has value "2" on server 1, but server 0 had "1"',
+    'key "k" has value "2" on server 1, but server 0 had value "1"',
   ],
   [
     lines({ time: 1, sessions: [session(2), session(3, { result: {} })] }),

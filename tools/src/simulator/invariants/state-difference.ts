@@ -25,12 +25,14 @@ export function describeDifference(a: ServerState, b: ServerState): string {
     const [itemA, itemB] = [itemsA.get(name)?.fields, itemsB.get(name)?.fields]
     if (!itemA) return `server ${a.id} lacks ${name}, which ${other} had`
     if (!itemB) return `server ${a.id} has ${name}, which ${other} lacked`
-    const field = Object.keys({ ...itemA, ...itemB }).find(
+    const fields = Object.keys({ ...itemA, ...itemB }).filter(
       (each) => JSON.stringify(itemA[each]) !== JSON.stringify(itemB[each]),
     )
-    if (field === undefined) continue
-    const [valueA, valueB] = [format(itemA[field]), format(itemB[field])]
-    return `${name} has ${field} ${valueA} on server ${a.id}, but ${other} had ${valueB}`
+    if (fields.length === 0) continue
+    const [textA, textB] = [itemA, itemB].map((item) =>
+      fields.map((field) => `${field} ${format(item[field])}`).join(', '),
+    )
+    return `${name} has ${textA} on server ${a.id}, but ${other} had ${textB}`
   }
   if (names.length > 0)
     return `server ${a.id} orders its keys or sessions differently than ${other} did`

@@ -40,6 +40,7 @@ export interface RawEventFields {
   readonly state?: State
   readonly snapshot?: unknown
   readonly invariant?: string
+  readonly ignored?: unknown
 }
 
 /**
@@ -49,11 +50,12 @@ export interface RawEventFields {
 export function parseEventFields(line: string): RawEventFields {
   const fields = asObject(tryParseJson(line)) ?? {}
   const args = asObject(asObject(fields.rpc)?.args)
-  const { entries, snapshot, invariant } = fields
+  const { entries, snapshot, invariant, ignored } = fields
   return {
     args,
     index: typeof fields.index === 'number' ? fields.index : undefined,
     ...(typeof invariant === 'string' && { invariant }),
+    ...(ignored !== undefined && { ignored }),
     ...(Array.isArray(entries) && { entries }),
     ...(asObject(snapshot) && { snapshot }),
     ...(asObject(fields.state) && { state: fields.state as State }),
@@ -77,7 +79,7 @@ function asObject(value: unknown): Args | null {
 export function explainEvent(
   timeline: Timeline,
   row: number,
-  { args, index, entries, state, snapshot, invariant }: RawEventFields,
+  { args, index, entries, state, snapshot, invariant, ignored }: RawEventFields,
   request: Args | null,
 ): EventExplanation {
   if (timeline.isPartial) return explainPartial(timeline, row)
@@ -93,6 +95,7 @@ export function explainEvent(
     server: laneId(timeline, timeline.lane[row] ?? 0),
     ...(state && { state }),
     entries,
+    ignored,
     ...(snapshot !== undefined && { snapshot }),
   }
   const ruleName = ruleNameForEvent(event, hasLog(timeline, row))

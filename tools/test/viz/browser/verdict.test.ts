@@ -96,7 +96,7 @@ test('an older log gets one banner, and no guess at the events', async () => {
 
 test.each([
   ['by one server alone', [1, 1, 1, 0, 1], [3]],
-  ['by a minority', [0, 0, 0, 1, 1], [3, 4]],
+  ['first, by a minority', [0, 0, 1, 1, 1], [0, 1]],
 ])('the logs mark an entry that was committed %s', async (name, terms, red) => {
   const appends = terms.map((term, server) => ({
     event: 'append',
