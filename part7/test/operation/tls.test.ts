@@ -474,7 +474,9 @@ test(
     for (const log of cluster.logs) {
       const reloads = log.messages.filter((one) => one.includes('reloaded certificates'))
       expect(reloads).toHaveLength(3)
-      expect(log.text).not.toContain('rejected')
+      // A server that reloads its CAs hangs up on its peers, even during a handshake.
+      // One that refuses a certificate gives that as the reason.
+      expect(log.text).not.toMatch(/^rejected (?!.*\(socket hang up\)$)/m)
     }
   },
   TIMEOUT_MS,
