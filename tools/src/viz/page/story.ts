@@ -340,7 +340,7 @@ function describeLinks(timeline: Timeline, links: readonly Link[]): string {
 }
 
 /** Describes operations that have the same outcome, and were all retried or all not. */
-export function describeOperations(all: readonly OperationSpan[]): string {
+function describeOperations(all: readonly OperationSpan[]): string {
   const [{ client, outcome, retries = 0 }] = all as [OperationSpan]
   const isOneClient = all.every((operation) => operation.client === client)
   const name = isOneClient ? `Client ${client}` : 'Clients'
