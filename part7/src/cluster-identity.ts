@@ -111,25 +111,6 @@ export class IdentityCheck {
       this.identity.join(sender.cluster)
   }
 
-  /**
-   * After Raft handles a reply: the leader records the members that have stored their
-   * first entries. It waits for the same conditions as any configuration change.
-   */
-  recordStarts(): void {
-    const { consensus } = this
-    const { configurations, changes, commitIndex, matchIndex, reads } = consensus
-    const { index, configuration } = configurations.latest
-    const { unstarted } = configuration
-    if (!unstarted?.length || consensus.role !== 'Leader') return
-    if (this.identity.cluster === null || changes.handover || changes.learner) return
-    if (commitIndex < Math.max(index, reads.firstIndex)) return
-    const remaining = unstarted.filter(
-      (id) => id !== this.id && (matchIndex.get(id) ?? 0) < reads.firstIndex,
-    )
-    if (remaining.length < unstarted.length)
-      consensus.changeTo({ ...configuration, unstarted: remaining })
-  }
-
   /** The committed cluster ID, or else the one in the log. */
   private get cluster(): string {
     const { index, configuration } = this.consensus.configurations.latest

@@ -183,10 +183,7 @@ export class SimulatedProcess {
       const stub = (args: object, onReply: OnReply) => {
         const header = this.identityCheck.headerFor(to)
         const envelope: Envelope = { sender: this.command.own.id, to, header }
-        this.environment.send(raft, method, { ...args, ...envelope }, (reply) => {
-          onReply(reply)
-          this.identityCheck.recordStarts()
-        })
+        this.environment.send(raft, method, { ...args, ...envelope }, onReply)
       }
       return [name, stub]
     })
