@@ -1,15 +1,13 @@
 /** Runs a server as a process: logging, signals and shutdown. */
-import { createWriteStream } from 'node:fs'
-import type { Writable } from 'node:stream'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type Logger, pino } from 'pino'
 import pretty from 'pino-pretty'
 import { StorageError } from '../storage.ts'
-import { escapeControls } from './print.ts'
+import { escapeControls, flushErrors } from './print.ts'
 import { type KeyValueServer, type ServeOptions, startServer } from './serve.ts'
 
 const EXIT_FAILED = 1
-/** How long to wait for the log to flush before exiting. */
+/** How long a clean exit waits for a reader of the log that has fallen behind. */
 const LOG_FLUSH_TIMEOUT_MS = 200
 
 /** Runs a server until a signal or a failure ends the process. @throws StartError */
@@ -17,8 +15,8 @@ export async function runServer(
   options: Omit<ServeOptions, 'logger' | 'onRemoved'>,
   isJson: boolean,
 ): Promise<void> {
-  const logStream = createWriteStream('', { fd: 2 }).on('error', () => {})
-  const logger = createLogger(isJson, logStream)
+  process.stderr.on('error', () => {}) // Its reader may be gone.
+  const logger = createLogger(isJson)
   let server: KeyValueServer | null = null
   let isShuttingDown = false
   const shutDown = async (exitCode: number, beforeStop?: () => Promise<void>) => {
@@ -27,9 +25,10 @@ export async function runServer(
     isShuttingDown = true
     await beforeStop?.()
     await server?.stop()
-    // Flush the last log lines, if anyone is still reading them.
-    const flushed = new Promise((resolve) => logStream.end(resolve))
+    const flushed = flushErrors()
     await Promise.race([flushed, sleep(LOG_FLUSH_TIMEOUT_MS)])
+    // The reason for a failure must not be lost, however slow the reader is.
+    if (process.exitCode) await flushed
     process.exit()
   }
   process.once('uncaughtException', (error) => {
@@ -51,16 +50,16 @@ export async function runServer(
     shutDown(0)
   }
   const onRejected = (error: Error) => {
-    if (!isShuttingDown) logger.fatal(error.message)
+    logger.fatal(error.message)
     shutDown(EXIT_FAILED)
   }
   server = await startServer({ ...options, logger, onRemoved, onRejected })
-  server.join().catch(onRejected)
+  server.join().catch(() => {}) // `onRejected` has reported it.
 }
 
 /** Logs to stderr: readable text in a terminal, otherwise one JSON object per line. */
-function createLogger(isJson: boolean, logStream: Writable): Logger {
-  if (isJson || !process.stderr.isTTY) return pino(logStream)
+function createLogger(isJson: boolean): Logger {
+  if (isJson || !process.stderr.isTTY) return pino(process.stderr)
   const stream = pretty({
     destination: 2,
     ignore: 'pid,hostname,id,raft,http,role,term,signal,isBlocked',
