@@ -1,13 +1,11 @@
-# Three servers, a client, Prometheus and Grafana; docs/running.md explains how to use
+# Three servers, a client, Prometheus and Grafana; README.md explains how to use
 # them. Nothing here is encrypted: traffic between servers stays on the Compose
 # network, and published ports are on loopback only.
 name: raft-tutorial
 
 x-server: &server
   image: raft-tutorial
-  build:
-    context: ..
-    dockerfile: deploy/Dockerfile
+  pull_policy: never
   restart: unless-stopped
   read_only: true
   cap_drop: [ALL]
@@ -19,6 +17,10 @@ x-server: &server
 services:
   server-0:
     <<: *server
+    # The other services use the image that this one builds.
+    build:
+      context: ..
+      dockerfile: deploy/Dockerfile
     hostname: server-0
     command: serve --id 0 --cluster 0=server-0:7000/8000,1=server-1:7000/8000,2=server-2:7000/8000 --data /data --insecure --listen 0.0.0.0
     ports: ["127.0.0.1:8000:8000"]
@@ -39,6 +41,7 @@ services:
   # docker compose run --rm client put color blue --server server-0:8000
   client:
     image: raft-tutorial
+    pull_policy: never
     profiles: [client]
     read_only: true
     cap_drop: [ALL]

@@ -1,4 +1,4 @@
-# Mounts a stopped server's volume, so that you can run restore on it: docs/running.md.
+# Mounts a stopped server's volume, so that you can run restore on it: see README.md.
 apiVersion: v1
 kind: Pod
 metadata:

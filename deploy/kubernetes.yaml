@@ -86,7 +86,7 @@ spec:
               exec node dist/main.js serve --id "${new_id:-${HOSTNAME##*-}}"
               ${new_id:+--address $HOSTNAME.raft:7000/8000 --join raft-clients:8000}
               --data /data --insecure --listen 0.0.0.0
-              --cluster 0=raft-0.raft:7000/8000,1=raft-1.raft:7000/8000,2=raft-2.raft:7000/8000
+              --cluster ${ID_0:-0}=raft-0.raft:7000/8000,${ID_1:-1}=raft-1.raft:7000/8000,${ID_2:-2}=raft-2.raft:7000/8000
               --allow-host raft-clients --allow-host "$POD_IP"
               --allow-host "raft-clients.$NAMESPACE"
               --allow-host "raft-clients.$NAMESPACE.svc"

@@ -23,7 +23,7 @@ test.each(['compose.yaml', 'kubernetes.yaml'])(
     const text = readDeployFile(name)
     const lists = [...text.matchAll(/--cluster (\S+)/g)].map(([, list = '']) => list)
     expect(new Set(lists).size).toBe(1)
-    const members = parseMembers(lists[0] ?? '')
+    const members = parseMembers(lists[0]?.replace(/\$\{ID_\d:-(\d)\}/g, '$1') ?? '')
     expect(members.map(({ id }) => id)).toEqual([0, 1, 2])
     expect(areAllLoopback(members)).toBe(false)
     const serveCount = text.match(/serve\b/g)?.length
@@ -33,6 +33,7 @@ test.each(['compose.yaml', 'kubernetes.yaml'])(
 
 test.each([
   [{ ID_2: '3' }, '--id 1 --data'],
+  [{ ID_2: '3' }, ',1=raft-1.raft:7000/8000,3=raft-2.raft'],
   [
     { ID_1: '3' },
     '--id 3 --address raft-1.raft:7000/8000 --join raft-clients:8000 --data',
@@ -45,6 +46,26 @@ test.each([
   expect(execFileSync('sh', ['-c', script], { env, encoding: 'utf8' })).toContain(
     expected,
   )
+})
+
+const RESTORES = [...readDeployFile('README.md').matchAll(/```sh\n(\(\n.*?)```/gs)]
+
+test.each(
+  ['Compose', 'systemd', 'Kubernetes'].map((name, i) => [name, RESTORES[i]?.[1]]),
+)('the %s restore deletes the data only if the backup is valid', (_, recipe) => {
+  const commandsRun = (restoreExitCode: number) => {
+    const stubs = ['docker', 'kubectl', 'node', 'systemctl', 'rm', 'mv'].map(
+      (name) =>
+        `${name}() { echo ${name} "$@"; case "$*" in *'restore '*--id*) return ${restoreExitCode};; esac; }`,
+    )
+    const script = [...stubs, recipe, 'echo "exit $?"'].join('\n')
+    return execFileSync('sh', ['-c', script], { encoding: 'utf8' })
+  }
+  const deletion = /volume rm|-delete|pvc\/|rm -rf \S+\/0\n/
+  expect(commandsRun(0)).toMatch(deletion)
+  expect(commandsRun(0)).toMatch(/exit 0\n$/)
+  expect(commandsRun(1)).not.toMatch(deletion)
+  expect(commandsRun(1)).toMatch(/exit 1\n$/)
 })
 
 test('the Grafana dashboard only queries metrics that exist', async () => {
