@@ -4,7 +4,7 @@
  * before Raft sees a request: only a server with a member's data may act as that member.
  *
  * Each request names the sender's cluster, and says whether the receiver has stored
- * entries for it. In `operation`, bootstrap.ts applies the rule to first starts, and
+ * entries for it. In `operation`, start-up.ts applies the rule to first starts, and
  * peer-checks.ts to moves.
  */
 import type { AppendEntriesArgs, RequestVoteArgs } from './messages.ts'
@@ -19,20 +19,26 @@ export interface ClusterIdentity {
   readonly awaited?: string | null
   /** True while an empty server is still asking its peers, or waiting to be added. */
   readonly isWaiting?: boolean
+  /** True while it accepts no requests at all. */
+  readonly isClosed?: boolean
+  /** True once it has seen the entry commit that makes it a member with data. */
+  readonly isStarted?: boolean
   /** Called when this server turns out to lack the data that its ID once had. */
-  onDataLoss?(cluster: string, reportedBy: number): void
+  onDataLoss?(cluster: string, reportedBy: number, address?: string): void
   /** Called when a server of another cluster takes this one for its peer. */
   onOtherCluster?(cluster: string): void
 }
 
 /** Sent with every request. */
 export interface RequestHeader {
-  /** The sender's cluster ID, or '' if it has none. */
-  readonly cluster: string
+  /** The sender's cluster ID, if it has one. */
+  readonly cluster: string | null
   /** If not, the ID comes from the sender's log, where it may still be overwritten. */
   readonly isCommitted: boolean
   /** Whether that cluster has stored entries on a server with the receiver's ID. */
   readonly expectsData: boolean
+  /** The sender's own, for error messages. */
+  readonly address?: string | undefined
 }
 
 /** Whether a server with this ID has stored entries, according to a configuration. */
@@ -48,6 +54,8 @@ export function hasStarted(
   const isMember = members.some((member) => member.id === id)
   return removed.includes(id) || (isMember && !unstarted.includes(id))
 }
+
+type Request = AppendEntriesArgs & RequestVoteArgs
 
 export class IdentityCheck {
   private readonly id: number
@@ -68,6 +76,7 @@ export class IdentityCheck {
       isCommitted: this.identity.cluster !== null,
       expectsData:
         configuration.cluster === cluster && hasStarted(peerId, configuration),
+      address: configuration.members.find(({ id }) => id === this.id)?.address,
     }
   }
 
@@ -75,30 +84,47 @@ export class IdentityCheck {
    * A peer may send only its committed cluster ID, and record no first starts.
    * An empty server takes itself for a started member, unless it has asked to join.
    */
-  legacyHeader(cluster: string): RequestHeader {
-    const isCommitted = cluster !== ''
+  legacyHeader(cluster: string | null): RequestHeader {
+    const isCommitted = cluster !== null
     const isListed = this.consensus.configurations.isMember(this.id)
     const isNew = this.isEmpty && this.identity.awaited
-    return { cluster, isCommitted, expectsData: isCommitted && isListed && !isNew }
+    const hasData = this.identity.isStarted || (isListed && !isNew)
+    return { cluster, isCommitted, expectsData: isCommitted && hasData }
   }
 
   /** @returns why the request must be rejected, or null if Raft may handle it. */
   objectionTo(from: number, sender: RequestHeader, args: object): string | null {
     const { id, identity } = this
+    const { configurations, currentTerm, role } = this.consensus
+    const { leaderId, candidateId, term = 0 } = args as Partial<Request>
+    if (identity.isClosed) return `server ${id} has not joined a cluster`
     const ownCluster = identity.cluster ?? identity.awaited ?? null
     if (ownCluster !== null && sender.cluster !== ownCluster) {
-      if (identity.cluster && sender.isCommitted)
+      if (identity.cluster && sender.cluster && sender.isCommitted)
         identity.onOtherCluster?.(sender.cluster)
-      const theirs = sender.cluster || 'none'
+      const theirs = sender.cluster ?? 'none'
       return `server ${id} belongs to cluster ${ownCluster}, but server ${from} to ${theirs}`
     }
     // A log from part 6 names no cluster, so we have to trust it.
-    const isForeign = this.cluster !== '' && this.cluster !== sender.cluster
-    if (sender.expectsData && (this.isEmpty || isForeign)) {
-      identity.onDataLoss?.(sender.cluster, from)
+    const isForeign = this.cluster !== null && this.cluster !== sender.cluster
+    const isFromLeader = leaderId !== undefined && term >= currentTerm
+    // Nobody can be elected without the vote of a sole member, unless it's an old copy.
+    const isOverruled =
+      isFromLeader &&
+      role === 'Leader' &&
+      configurations.members.every((each) => each.id === id)
+    if (
+      sender.cluster &&
+      sender.expectsData &&
+      (this.isEmpty || isForeign || isOverruled)
+    ) {
+      identity.onDataLoss?.(sender.cluster, from, sender.address)
       return `server ${id} has lost its data; remove it, and add it with a new ID`
     }
-    const isVote = (args as Partial<RequestVoteArgs>).candidateId !== undefined
+    // A leader has every committed entry (§5.4), including the one that added us.
+    if (isFromLeader && identity.isStarted && !sender.expectsData)
+      return `server ${id} is a member, but server ${from} hasn't heard of it`
+    const isVote = candidateId !== undefined
     return isVote && identity.isWaiting ? `server ${id} has not joined a cluster` : null
   }
 
@@ -107,14 +133,14 @@ export class IdentityCheck {
     const { leaderId, term = 0 } = args as Partial<AppendEntriesArgs>
     const { currentTerm, role } = this.consensus
     const willFollow = term > currentTerm || (term === currentTerm && role !== 'Leader')
-    if (leaderId !== undefined && willFollow && sender.isCommitted)
+    if (leaderId !== undefined && willFollow && sender.cluster && sender.isCommitted)
       this.identity.join(sender.cluster)
   }
 
   /** The committed cluster ID, or else the one in the log. */
-  private get cluster(): string {
+  private get cluster(): string | null {
     const { index, configuration } = this.consensus.configurations.latest
-    return this.identity.cluster ?? (index > 0 ? (configuration.cluster ?? '') : '')
+    return this.identity.cluster ?? ((index > 0 && configuration.cluster) || null)
   }
 
   private get isEmpty(): boolean {

@@ -3,16 +3,15 @@
  * follows the guide. No acknowledged write may be lost, except through a restore.
  */
 import { describe, expect } from 'vitest'
-import { toRaftMember } from '../src/operation/members.ts'
+import { type Member, toRaftMember } from '../src/operation/members.ts'
 import { toCommand } from '../src/sessions.ts'
 import { type Host, memberAt, operatorScenario } from './support/data-center.ts'
-import { copyDisk } from './support/disks.ts'
-import { FOUNDERS, keysOn, Operator, ownOf } from './support/operator.ts'
+import { copyOf, FOUNDERS, keysOn, Operator, ownOf } from './support/operator.ts'
 import { type CommandLine, Directory } from './support/simulated-process.ts'
 
 /** Longer than an empty server waits for silent peers. */
 const FOUNDING_MS = 6_000
-const NO_DATA = /exits: server \d has no data/
+const NO_DATA = /exits: server \d has (no|the wrong) data/
 
 /** @param body gets three members in random order, and two spare machines. */
 function mistake(
@@ -140,9 +139,7 @@ describe('an operator', () => {
       const moved = op.commandFor(memberAt(spare.number, command.own.id), '--join')
       // Under faults, nobody could tell a copy from the original.
       await op.settle()
-      copyDisk(member.directory.storage, spare.directory.storage)
-      for (const [name, text] of member.directory.files)
-        spare.directory.files.set(name, text)
+      spare.directory = copyOf(member.directory)
       await dc.wait(200)
       const isStopped =
         dc.pick(true, false) && member.process?.node.consensus.role !== 'Leader'
@@ -199,7 +196,11 @@ describe('an operator', () => {
       dc.endFaults()
       op.restore(survivor)
       dc.start(survivor, { own: memberAt(survivor.number), cluster: FOUNDERS })
-      await op.restartEmpty(lost)
+      // A directory that was only turned away needn't be deleted.
+      if (!isReachable) await op.restartEmpty(lost)
+      else
+        for (const host of lost)
+          dc.start(host, { own: memberAt(host.number), cluster: FOUNDERS })
       op.members.push(...lost)
     },
   )
@@ -297,15 +298,124 @@ describe('an operator', () => {
       await dc.wait(0, 1_000)
       expect(dc.acknowledged.get(oldCluster)).toHaveLength(writes as number)
       dc.stop(old)
-      const isRejected = () => NO_DATA.test(emptied.output)
-      const asksToJoin = command.join ?? command.cluster
-      const hasJoined = () => emptied.directory.files.has('cluster')
-      if (asksToJoin) await dc.until('it decides', () => isRejected() || hasJoined())
-      if (command.join) expect(isRejected()).toBe(false)
-      if (asksToJoin && hasJoined()) op.members.push(emptied)
+      if (command.join) expect(emptied.output).not.toMatch(NO_DATA)
+      if (command.join ?? command.cluster) op.members.push(emptied)
       else await op.add(emptied, own)
       await op.untilAgreed()
       await op.add(old, memberAt(old.number))
     },
   )
+
+  operatorScenario('restarts the founder from an old copy', 4, async (dc) => {
+    const [founder, first, second, spare] = dc.hosts as [Host, Host, Host, Host]
+    const op = new Operator(dc)
+    op.members = [founder]
+    const alone = { own: memberAt(0), cluster: [memberAt(0)] }
+    dc.start(founder, alone)
+    await op.settle()
+    const copy = copyOf(founder.directory)
+    dc.hasFaults = true
+    for (const host of [first, second]) await op.add(host)
+    await op.settle()
+    const commands = new Map(op.members.map((host) => [host, host.command]))
+    for (const host of op.members) dc.stop(host)
+
+    founder.directory = copy
+    dc.outdated.add(copy)
+    dc.start(founder, alone)
+    await dc.until(
+      'the copy leads',
+      () => founder.process?.membership.view().leader === 0,
+    )
+    // Without this file, as in an earlier release, the last to join relies on its peers.
+    const hasMarker = dc.pick(true, false)
+    if (!hasMarker)
+      for (const host of [first, second]) host.directory.files.delete('started')
+    const [early, late] =
+      hasMarker && dc.pick(true, false) ? [second, first] : [first, second]
+    dc.start(early, commands.get(early) as CommandLine)
+    await dc.until('the operator is told', () => early.output.includes('an old copy'))
+    if (dc.pick(true, false)) {
+      const add = await dc.admin([founder], (admin) => admin.add(ownOf(early)), 1_000)
+      expect(add).toContain('timed out')
+    }
+    dc.start(late, commands.get(late) as CommandLine)
+    await dc.until('the copy is turned away', () => NO_DATA.test(founder.output))
+    for (const { output } of [first, second]) expect(output).not.toContain('joining')
+    dc.hasFaults = true
+    await dc.wait(0, 1_000)
+    await op.remove(founder)
+    await op.add(spare)
+    await op.expectNothingLost()
+  })
+
+  mistake('starts over while an old server runs', async (op, [host, other, old]) => {
+    const { dc } = op
+    for (const each of [host, other]) dc.stop(each)
+    dc.endFaults()
+    await op.restartEmpty([host])
+    await dc.until('it is turned away', () => NO_DATA.test(host.output))
+    dc.stop(old)
+    dc.start(host, host.command as CommandLine)
+    await dc.until('it still stops', () => NO_DATA.test(host.output))
+    expect(host.output).toContain(memberAt(old.number).http)
+    expect(host.output).toContain('delete its directory')
+    // Either way, it becomes a member of the new cluster.
+    await op.restartEmpty(dc.pick([host, other, old], [other, old]))
+    dc.acknowledged.delete(op.cluster)
+    op.cluster = ''
+  })
+
+  mistake('deletes every log', async (op) => {
+    const { dc, members } = op
+    const commands = members.map(({ command }) => command as CommandLine)
+    for (const host of members) dc.stop(host)
+    dc.endFaults()
+    const logs = members.map(({ directory }) => directory.storage)
+    for (const [i, host] of members.entries()) {
+      host.directory.storage = new Directory().storage
+      if (dc.pick(true, false)) host.directory.files.delete('started')
+      dc.start(host, commands[i] as CommandLine)
+    }
+    const isTold = ({ output }: Host) => /its log is (missing|empty)/.test(output)
+    await dc.until('each one says so', () => members.every(isTold))
+    expect(op.hasRival()).toBe(false)
+    for (const [i, host] of members.entries()) {
+      dc.stop(host)
+      host.directory.storage = logs[i] as Directory['storage']
+      dc.start(host, commands[i] as CommandLine)
+    }
+  })
+
+  mistake(
+    "lists another cluster's server in a new cluster",
+    async (op, [member, , , ...spares]) => {
+      const { dc } = op
+      const cluster = [...spares, member].map(({ number }, i) =>
+        memberAt(number, 10 + i),
+      )
+      // While that server is silent, they may found a cluster of their own.
+      if (dc.pick(true, false)) dc.endFaults()
+      for (const [i, host] of spares.entries())
+        dc.start(host, { own: cluster[i] as Member, cluster })
+      await dc.wait(FOUNDING_MS)
+      for (const { output, directory } of spares) {
+        expect(directory.files.get('cluster')).not.toBe(op.cluster)
+        if (!dc.hasFaults) expect(output).toContain(`that is server ${member.number}`)
+      }
+      if (!dc.hasFaults) expect(op.hasRival(op.cluster)).toBe(false)
+      for (const host of spares) dc.stop(host)
+    },
+  )
+
+  mistake('replaces every disk, and updates only its own entry', async (op, hosts) => {
+    for (const host of hosts.slice(0, 3)) {
+      await op.remove(host)
+      const own = op.newMember(host)
+      host.directory = new Directory()
+      op.dc.start(host, { own, cluster: FOUNDERS.with(host.number, own) })
+      op.members.push(host)
+      await op.untilAgreed()
+    }
+  })
 })

@@ -6,7 +6,6 @@ import { KeyValueClient, NotDone, type Reply, UnknownOutcome } from '../client.t
 import type { Clock } from '../messages.ts'
 import { type Member, toRaftMember } from './members.ts'
 import type { MembershipView } from './membership.ts'
-import type { PeerStatus } from './peer-checks.ts'
 import {
   classifyRequestError,
   type HttpRequest,
@@ -26,6 +25,18 @@ export interface AdminOptions {
   readonly onRedirect?: (from: string, to: string) => void
   /** Called before a retry, unless the reason is the same as last time. */
   readonly onRetry?: (reason: string) => void
+}
+
+/** The fields of `GET /status` that other servers use. Earlier releases lack the last two. */
+export interface PeerStatus {
+  readonly id: number
+  readonly cluster: string | null
+  readonly leader: number | null
+  readonly log: { readonly last: number }
+  readonly members: readonly Member[]
+  readonly removed: readonly number[]
+  readonly unstarted?: readonly number[]
+  readonly raft?: string
 }
 
 /** Unlike `/members`, this never names a cluster ID that could still be overwritten. */
@@ -142,28 +153,15 @@ export class Admin {
   ): Promise<Reply<MembershipView>> {
     try {
       const response = await this.options.transport.request(server, request, signal)
-      const { statusCode, headers } = response
-      const text = await response.body.text()
-      if (statusCode === 200) {
-        const view = parseView(text)
-        const isLeaderless = view?.cluster === null || view?.leader === null
-        if (request === STATUS_REQUEST && isLeaderless) {
-          const reason = `${server} knows no leader`
-          return { outcome: 'not done', reason, leader: null }
-        }
-        if (view) return { outcome: 'done', result: view }
-        const reason = `unexpected response from ${server}; is it a server of this part?`
-        return { outcome: 'not done', reason, leader: null, isFinal: true }
+      const reply = await toReply<MembershipView>(server, response)
+      if (reply.outcome !== 'done') {
+        if (response.statusCode >= 400) this.rejection = { server, reason: reply.reason }
+        return reply
       }
-      if (statusCode === 307) {
-        const { host } = new URL(String(headers.location))
-        return { outcome: 'not done', reason: 'it is not the leader', leader: host }
-      }
-      const reason = parseErrorReason(text) ?? `${server} responded with ${statusCode}`
-      this.rejection = { server, reason }
-      if (statusCode === 503) return { outcome: 'not done', reason, leader: null }
-      if (statusCode >= 500) return { outcome: 'unknown', reason }
-      return { outcome: 'not done', reason, leader: null, isFinal: true }
+      const { cluster, leader } = reply.result
+      if (request !== STATUS_REQUEST || (cluster !== null && leader !== null))
+        return reply
+      return { outcome: 'not done', reason: `${server} knows no leader`, leader: null }
     } catch (error) {
       if (!signal.aborted && this.rejection?.server === server) this.rejection = null
       return classifyRequestError(error as Error, server, signal)
@@ -175,18 +173,32 @@ function forceQuery(force: boolean): string {
   return force ? '?force=true' : ''
 }
 
-function parseView(text: string): MembershipView | null {
-  try {
-    const view = JSON.parse(text)
-    return Array.isArray(view?.members) ? view : null
-  } catch {
-    return null
+/** @param fields the arrays and objects that a successful response must have. */
+export async function toReply<T>(
+  server: string,
+  { statusCode, headers, body }: Awaited<ReturnType<HttpTransport['request']>>,
+  fields: readonly string[] = ['members'],
+): Promise<Reply<T>> {
+  const json = parseJson(await body.text())
+  if (statusCode === 200) {
+    if (json && fields.every((name) => json[name] instanceof Object))
+      return { outcome: 'done', result: json as T }
+    const reason = `unexpected response from ${server}; is it a server of this part?`
+    return { outcome: 'not done', reason, leader: null, isFinal: true }
   }
+  if (statusCode === 307) {
+    const { host } = new URL(String(headers.location))
+    return { outcome: 'not done', reason: 'it is not the leader', leader: host }
+  }
+  const reason = String(json?.error ?? `${server} responded with ${statusCode}`)
+  if (statusCode === 503) return { outcome: 'not done', reason, leader: null }
+  if (statusCode >= 500) return { outcome: 'unknown', reason }
+  return { outcome: 'not done', reason, leader: null, isFinal: true }
 }
 
-function parseErrorReason(text: string): string | null {
+function parseJson(text: string): Record<string, unknown> | null {
   try {
-    return JSON.parse(text).error ?? null
+    return JSON.parse(text)
   } catch {
     return null
   }

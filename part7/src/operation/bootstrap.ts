@@ -1,17 +1,23 @@
 /**
- * How a server gets its cluster: it founds one, joins one, or stops because it lacks the
- * data that its ID once had. An empty server can't tell its first start from a lost
- * disk, so it asks its peers before it founds a cluster, as etcd does.
+ * Gathers the facts for start-up.ts and acts on its decision, again and again, until this
+ * server is a member under a leader.
  */
 import type { Logger } from 'pino'
+import { NotDone } from '../client.ts'
 import { type ClusterIdentity, hasStarted } from '../cluster-identity.ts'
-import type { PlacedConfiguration } from '../messages.ts'
 import type { ConsensusModule } from '../raft.ts'
-import { Admin } from './admin.ts'
+import { Admin, type PeerStatus } from './admin.ts'
 import { StartError } from './errors.ts'
 import type { StoredIdentity } from './identity.ts'
 import { formatMember, fromRaftMember, type Member } from './members.ts'
-import { fetchStatus, type PeerNetwork, type PeerStatus } from './peer-checks.ts'
+import { fetchOnce, type PeerNetwork, withTransport } from './peer-checks.ts'
+import {
+  cannotJoin,
+  type Decision,
+  decide,
+  type Failure,
+  type Peer,
+} from './start-up.ts'
 import { RateLimitedWarnings } from './warnings.ts'
 
 /** How long to wait for silent peers. One that starts a moment later may have data. */
@@ -21,9 +27,8 @@ const LONE_FOUNDING_DELAY_MS = 500
 /** How often to ask peers during that time, and after it. */
 const EAGER_INTERVAL_MS = 100
 const IDLE_INTERVAL_MS = 1_000
-
-/** Matches no cluster ID. */
-const NO_CLUSTER = '(not known yet)'
+/** How long to wait to be added before deciding again. The leader keeps working on it. */
+const JOIN_ATTEMPT_MS = 5_000
 
 export interface BootstrapOptions {
   readonly id: number
@@ -37,14 +42,14 @@ export interface BootstrapOptions {
 }
 
 export class Bootstrap implements ClusterIdentity {
-  awaited: string | null
+  awaited: string | null = null
   readonly network: PeerNetwork
   private readonly options: BootstrapOptions
   private readonly stored: StoredIdentity
   private readonly consensus: () => ConsensusModule
   private readonly warnings: RateLimitedWarnings
   private readonly stopController = new AbortController()
-  private hasAsked = false
+  private decision: Decision = { state: 'resume' }
   private rejection: Error | null = null
 
   constructor(
@@ -58,26 +63,58 @@ export class Bootstrap implements ClusterIdentity {
     this.consensus = consensus
     this.network = network
     this.warnings = new RateLimitedWarnings(options.logger)
-    // It could otherwise follow a survivor of the cluster that came before a restore.
-    this.awaited = options.join.length > 0 ? NO_CLUSTER : null
   }
 
   get cluster(): string | null {
     return this.stored.cluster
   }
 
-  join(cluster: string): void {
-    this.stored.join(cluster)
+  get isStarted(): boolean {
+    return this.stored.isStarted
   }
 
   get isWaiting(): boolean {
-    return this.isBlank && !this.hasAsked
+    return (
+      this.decision.state === 'wait' && !(this.cluster ?? this.awaited) && this.isEmpty
+    )
   }
 
-  onDataLoss(cluster: string, reportedBy: number): void {
-    // A supervisor will restart us, perhaps at a time when nobody is there to ask.
-    this.stored.markRejected(cluster)
-    this.reject(this.dataLossError(cluster, `server ${reportedBy}`))
+  get isClosed(): boolean {
+    return this.decision.state === 'wait' && this.decision.isClosed === true
+  }
+
+  join(cluster: string): void {
+    this.stored.join(cluster)
+    this.consensus().configurations.cluster = this.cluster
+  }
+
+  /** Records in the directory what the committed configuration says about this server. */
+  noteCommitted(): void {
+    const { configurations, commitIndex } = this.consensus()
+    const { index, configuration } = configurations.at(commitIndex)
+    // Until the entry commits, another leader may still overwrite the cluster ID.
+    const cluster = this.cluster ?? (index > 0 && configuration.cluster)
+    if (!cluster) return
+    this.join(cluster)
+    // A leader appends a configuration only after the one before it has committed.
+    const committed = configurations.at(Math.max(index, configurations.previous.index))
+    const isOurs = committed.index > 0 && configurations.isOurs(committed)
+    if (isOurs && hasStarted(this.options.id, committed.configuration))
+      this.stored.markStarted()
+  }
+
+  onDataLoss(cluster: string, reportedBy: number, address?: string): void {
+    const member = address ? fromRaftMember({ id: reportedBy, address }) : undefined
+    const { http } =
+      member ?? this.options.members.find(({ id }) => id === reportedBy) ?? {}
+    const by = `server ${reportedBy}${http ? ` at ${http}` : ''}`
+    const { lastLogIndex } = this.consensus().report()
+    this.stored.markRejected(cluster, by, lastLogIndex)
+    try {
+      this.decide([])
+    } catch (error) {
+      this.reject(error as Error)
+    }
   }
 
   onOtherCluster(cluster: string): void {
@@ -87,140 +124,142 @@ export class Bootstrap implements ClusterIdentity {
     )
   }
 
-  /** Call this before Raft starts. @throws StartError */
+  /** Makes the first decision. Call this before Raft starts. @throws StartError */
   prepare(): void {
-    const { configurations } = this.consensus()
     this.stored.mustBeOf(this.options.id, this.options.join.length > 0 && !this.isEmpty)
-    const rejectedBy = this.isEmpty ? this.stored.rejectedBy() : null
-    if (rejectedBy) throw this.dataLossError(rejectedBy, 'its last start')
-    configurations.cluster = this.cluster
-    // Its entries may be from a first election that another cluster ID went on to win.
-    if (!this.isEmpty) this.awaited = null
+    this.noteCommitted()
+    this.decide(null)
   }
 
-  /** Unless `--join` says what to do, finds out from the peers in `--cluster`. */
-  start(own: Member): void {
-    const { id, members } = this.options
-    const peers = members.filter((each) => each.id !== id).map(({ http }) => http)
-    if (members.length === 0) return
-    this.askPeers(peers)
-      .then(() => this.joinIfNeeded(own, peers))
-      .catch((error) => this.reject(error))
-  }
-
-  /** Two servers that were each restored are strangers, and would never meet. */
-  async warnOfOtherClusters(listed: readonly Member[]): Promise<void> {
-    const { configurations } = this.consensus()
-    const strangers = listed.filter(({ id }) => !configurations.isMember(id))
-    for (const { http } of this.cluster ? strangers : []) {
-      const { cluster } = (await fetchStatus(this.network, http)) ?? {}
-      if (cluster && cluster !== this.cluster) this.onOtherCluster(cluster)
-    }
+  /**
+   * @param said the servers in `--cluster`, if that was given.
+   * @throws NotDone or StartError, after it has stopped Raft and called `onRejected`.
+   */
+  async run(own: Member, said: readonly Member[]): Promise<void> {
+    await this.askUntilSettled(own, said).catch((error) => this.reject(error))
+    if (this.rejection) throw this.rejection
   }
 
   stop(): void {
     this.stopController.abort()
   }
 
-  /**
-   * Asks to be added to the cluster, retrying until this server is a member.
-   *
-   * @throws NotDone if it's rejected for good.
-   * @throws StartError if its data is missing, or belongs to another cluster.
-   */
-  async askToJoin(own: Member, servers: readonly string[]): Promise<void> {
-    const { logger } = this.options
+  private async askUntilSettled(own: Member, said: readonly Member[]): Promise<void> {
+    const { clock } = this.network
+    const { members, logger } = this.options
     const { signal } = this.stopController
-    const transport = this.network.connect()
-    const admin = new Admin({
-      ...this.network,
-      servers,
-      transport,
-      signal,
-      onRedirect: (from, to) => logger.info(`${from} redirected to the leader, ${to}`),
-      onRetry: (reason) => logger.warn(`retrying the join: ${reason}`),
+    const delayMs = members.length === 1 ? LONE_FOUNDING_DELAY_MS : FOUNDING_DELAY_MS
+    const waitsUntil = clock.now() + delayMs
+    let hasAsked = false
+    do {
+      const { isStarted } = this
+      const { peers, failures } = await this.askPeers(own, isStarted ? said : members)
+      if (signal.aborted) return
+      // Responses from before it became a member would deny that it is one.
+      if (isStarted !== this.isStarted) continue
+      const hasWaited = clock.now() >= waitsUntil
+      const decision = this.decide(peers, failures, hasWaited)
+      const through = decision.state === 'join' ? decision.through : null
+      if (through && !hasAsked)
+        logger.info({ join: [through] }, `joining the cluster through ${through}`)
+      if (through) await this.askToBeAdded(own, through)
+      hasAsked ||= through !== null
+      const pauseMs = hasWaited && !through ? IDLE_INTERVAL_MS : EAGER_INTERVAL_MS
+      await new Promise<void>((resolve) => clock.setTimeout(resolve, pauseMs))
+    } while (!signal.aborted && !this.isSettled(own))
+    if (!hasAsked || signal.aborted) return
+    const joined = this.consensus().configurations.members.map(fromRaftMember)
+    const ids = joined.map(({ id }) => id).join(', ')
+    logger.info({ members: joined }, `joined the cluster; its members are ${ids}`)
+  }
+
+  /** The only place where the state changes. @throws StartError if it must stop. */
+  private decide(
+    peers: readonly Peer[] | null,
+    failures: readonly Failure[] = [],
+    hasWaited = false,
+  ): Decision {
+    const { stored, isEmpty, cluster, isStarted, awaited } = this
+    const { id, join, members } = this.options
+    const flag = join.length > 0 ? '--join' : members.length > 0 ? '--cluster' : null
+    const rejection = stored.rejection(isEmpty)
+    const { directory } = stored
+    const decision = decide({
+      ...{ id, directory, isEmpty, cluster, isStarted, rejection },
+      ...{ flag, awaited, peers, failures, hasWaited },
     })
-    try {
-      if (await this.needsAdding(own, admin)) {
-        logger.info(
-          { join: servers },
-          `joining the cluster through ${servers.join(' or ')}`,
-        )
-        const { members } = await admin.add(own)
-        const ids = members.map(({ id }) => id).join(', ')
-        logger.info({ members }, `joined the cluster; its members are ${ids}`)
-      }
-    } catch (error) {
-      if (!signal.aborted) throw error
-    } finally {
-      await transport.close()
+    this.decision = decision
+    if (decision.state === 'stop') {
+      // A supervisor will restart us, perhaps at a time when nobody is there to ask.
+      const { cluster, by } = decision.rejection ?? {}
+      if (cluster) stored.markRejected(cluster, by)
+      throw new StartError(decision.why)
     }
-    if (this.rejection) throw this.rejection
-  }
-
-  /** Joins the cluster that its peers have, or finishes a join that a crash cut short. */
-  private async joinIfNeeded(own: Member, peers: readonly string[]): Promise<void> {
-    if (!(this.cluster ?? this.awaited) || this.stopController.signal.aborted) return
-    const { configurations } = this.consensus()
-    const { latest, previous } = configurations
-    const isIn = ({ configuration }: PlacedConfiguration) =>
-      hasStarted(own.id, { ...configuration, unstarted: [] })
-    const isAdded = latest.index > 0 && configurations.isOurs(latest) && isIn(latest)
-    // The latest configuration may still be overwritten, but the one before it can't.
-    if (isAdded && isIn(previous)) return
-    const others = configurations.members.filter(({ id }) => id !== own.id)
-    const servers = isAdded ? others.map((each) => fromRaftMember(each).http) : peers
-    if (servers.length > 0) await this.askToJoin(own, servers)
-  }
-
-  private async needsAdding(own: Member, admin: Admin): Promise<boolean> {
-    const status = await admin.statusWithLeader()
-    this.stored.mustBeIn(status.cluster)
-    if (this.detectDataLoss(status)) return false
-    this.awaited = status.cluster
-    // Only `--join` moves a member, and a removed one exits without being told twice.
-    if (this.options.join.length === 0 && hasStarted(own.id, status)) return false
-    // Don't trust our own log here: the cluster may have overwritten that entry.
-    const { cluster, committed, members } = await admin.members()
-    const isListed = members.some((each) => formatMember(each) === formatMember(own))
-    return !(isListed && committed && cluster === this.awaited)
-  }
-
-  /** Keeps asking until this server has entries, or a peer has a cluster. */
-  private async askPeers(peers: readonly string[]): Promise<void> {
-    const { network } = this
-    const { clock } = network
-    const { configurations } = this.consensus()
-    const isAlone = peers.length === 0
-    const foundsAt = clock.now() + (isAlone ? LONE_FOUNDING_DELAY_MS : FOUNDING_DELAY_MS)
-    // A server doesn't campaign under the configuration of another cluster.
-    configurations.cluster = this.cluster ?? (this.isEmpty ? NO_CLUSTER : null)
-    while (this.isBlank && !this.stopController.signal.aborted) {
-      const responses = await Promise.all(
-        peers.map((peer) => fetchStatus(network, peer)),
-      )
-      if (!this.isBlank || this.stopController.signal.aborted) break
-      const statuses = responses.filter((status) => status !== null)
-      if (statuses.some((status) => this.detectDataLoss(status))) return
-      this.awaited = statuses.find(({ cluster }) => cluster)?.cluster ?? null
-      const haveAllResponded = !isAlone && statuses.length === peers.length
-      this.hasAsked ||=
-        this.awaited !== null || haveAllResponded || clock.now() >= foundsAt
-      if (this.awaited) break
-      // Leave the election to a peer with entries, such as one upgraded from part 6.
-      const mayFound = this.hasAsked && statuses.every(({ log }) => log.last === 0)
-      configurations.cluster = mayFound ? null : NO_CLUSTER
-      const delayMs = clock.now() < foundsAt ? EAGER_INTERVAL_MS : IDLE_INTERVAL_MS
-      await new Promise<void>((resolve) => clock.setTimeout(resolve, delayMs))
+    if (decision.state === 'join') this.awaited = decision.cluster
+    if (flag === '--cluster') {
+      this.consensus().configurations.mayFound =
+        decision.state === 'resume' || (decision.state === 'found' && decision.mayLead)
     }
-    configurations.cluster = this.cluster ?? this.awaited
+    if ('why' in decision && decision.why) this.warnings.say(decision.why)
+    return decision
   }
 
-  private detectDataLoss(peer: PeerStatus): boolean {
-    if (!peer.cluster || !this.isEmpty || !hasStarted(this.options.id, peer))
-      return false
-    this.onDataLoss(peer.cluster, peer.id)
-    return true
+  /** Asks the servers in its flags, and those in its log, since the former may be gone. */
+  private async askPeers(own: Member, listed: readonly Member[]) {
+    const { configurations, role } = this.consensus()
+    const { latest, members } = configurations
+    const isOurs = latest.index > 0 && configurations.isOurs(latest)
+    const known = [...listed, ...(isOurs ? members.map(fromRaftMember) : [])]
+    // A member that has moved may win the election, and must then add itself.
+    const isAsked = (http: string) => http !== own.http || role === 'Leader'
+    const others = known.filter(({ id }) => id !== own.id).map(({ http }) => http)
+    const addresses = new Set(
+      [...this.options.join, ...others, own.http].filter(isAsked),
+    )
+    const peers: Peer[] = []
+    const failures: Failure[] = []
+    const ask = async (address: string) => {
+      const reply = await fetchOnce<PeerStatus>(this.network, address, '/status')
+      if (reply.outcome !== 'done') return void failures.push(reply)
+      const { cluster, members } = reply.result
+      if (this.cluster && cluster && cluster !== this.cluster)
+        this.onOtherCluster(cluster)
+      const listedId = known.find(({ http }) => http === address)?.id
+      const listsOurAddress = members.map(formatMember).includes(formatMember(own))
+      peers.push({ ...reply.result, address, listedId, listsOurAddress })
+    }
+    await Promise.all([...addresses].map(ask))
+    return { peers, failures }
+  }
+
+  /** @throws NotDone if it's rejected for good. */
+  private askToBeAdded(own: Member, through: string): Promise<void> {
+    const { network, warnings, stored } = this
+    let leader = through
+    return withTransport(network, JOIN_ATTEMPT_MS, async (transport, timeout) => {
+      const signal = AbortSignal.any([timeout, this.stopController.signal])
+      const admin = new Admin({
+        ...{ ...network, servers: [through], transport, signal },
+        onRedirect: (_, to) => (leader = to),
+        onRetry: (reason) => warnings.say(`retrying the join: ${reason}`),
+      })
+      await admin.add(own).catch(({ message }: Error) => {
+        if (signal.aborted) return
+        const server = { id: own.id, directory: stored.directory }
+        throw new NotDone(cannotJoin(server, `${leader} objects: ${message}`))
+      })
+    })
+  }
+
+  /** Whether it has a leader, and a committed configuration with this server in it. */
+  private isSettled(own: Member): boolean {
+    const { configurations } = this.consensus()
+    const { leaderId, commitIndex } = this.consensus().report()
+    const { latest, members } = configurations
+    const isPlaced =
+      this.options.join.length === 0 ||
+      members.map(fromRaftMember).map(formatMember).includes(formatMember(own))
+    return this.isStarted && isPlaced && leaderId !== null && latest.index <= commitIndex
   }
 
   private reject(error: Error): void {
@@ -231,21 +270,7 @@ export class Bootstrap implements ClusterIdentity {
     this.options.onRejected?.(error)
   }
 
-  private dataLossError(cluster: string, source: string): StartError {
-    const { id } = this.options
-    return new StartError(
-      `server ${id} has no data, but cluster ${cluster} has already had a server ${id}, ` +
-        `according to ${source}. IDs are never reused: start it with its original ` +
-        '--data, or give it a new --id and an empty directory. If its disk is lost, see ' +
-        '"A lost disk" in docs/running.md',
-    )
-  }
-
   private get isEmpty(): boolean {
     return this.consensus().report().lastLogIndex === 0
-  }
-
-  private get isBlank(): boolean {
-    return this.cluster === null && this.isEmpty
   }
 }

@@ -1,13 +1,15 @@
 /**
- * What a server finds out from the `GET /status` of others before it founds a cluster or
- * lets one take a member's place. cluster-identity.ts has the rule behind both.
+ * How a server asks others for their status, and what a leader checks before it lets one
+ * take a member's place. cluster-identity.ts has the rule behind that.
  */
+import type { Reply } from '../client.ts'
 import { hasStarted } from '../cluster-identity.ts'
 import type { Clock, Outcome } from '../messages.ts'
 import type { ConsensusModule } from '../raft.ts'
+import { type PeerStatus, toReply } from './admin.ts'
 import { fromRaftMember, type Member, portOf, toRaftMember } from './members.ts'
 import type { ServerTls } from './tls.ts'
-import { HttpTransport, realClock } from './transport.ts'
+import { classifyRequestError, HttpTransport, realClock } from './transport.ts'
 
 /** How a server reaches the HTTP API of others. The simulator has its own. */
 export interface PeerNetwork {
@@ -21,52 +23,45 @@ export function realNetwork(tls: ServerTls | null): PeerNetwork {
   return { clock: realClock, random: Math.random, connect }
 }
 
-/** The fields of `GET /status` that matter here. Earlier releases lack the last two. */
-export interface PeerStatus {
-  readonly id: number
-  readonly cluster: string | null
-  readonly log: { readonly last: number }
-  readonly members: readonly Member[]
-  readonly removed: readonly number[]
-  readonly unstarted?: readonly number[]
-  readonly raft?: string
-}
-
 const RESPONSE_TIMEOUT_MS = 2_000
+const FIELDS = { '/status': ['members', 'removed', 'log'], '/members': ['removed'] }
 
-/** Null unless a server of this part responds in time. */
-export async function fetchStatus(
-  network: PeerNetwork,
-  server: string,
-): Promise<PeerStatus | null> {
-  const status = await fetchJson<PeerStatus>(network, server, '/status')
-  const isValid =
-    Array.isArray(status?.members) && Array.isArray(status.removed) && status.log
-  return isValid ? status : null
-}
-
-/** Null unless JSON arrives in time. */
-export async function fetchJson<T>(
+/** Gives `work` a transport of its own, and a signal that aborts after the timeout. */
+export async function withTransport<T>(
   { clock, connect }: PeerNetwork,
-  server: string,
-  path: string,
-): Promise<T | null> {
+  timeoutMs: number,
+  work: (transport: Pick<HttpTransport, 'request'>, timeout: AbortSignal) => Promise<T>,
+): Promise<T> {
   const transport = connect()
   const timeout = new AbortController()
-  const timer = clock.setTimeout(() => timeout.abort(), RESPONSE_TIMEOUT_MS)
+  const timer = clock.setTimeout(() => timeout.abort(), timeoutMs)
   try {
-    const { body } = await transport.request(
-      server,
-      { method: 'GET', path },
-      timeout.signal,
-    )
-    return JSON.parse(await body.text())
-  } catch {
-    return null
+    return await work(transport, timeout.signal)
   } finally {
     clock.clearTimeout(timer)
     await transport.close()
   }
+}
+
+export function fetchOnce<T>(
+  network: PeerNetwork,
+  server: string,
+  path: keyof typeof FIELDS,
+): Promise<Reply<T>> {
+  return withTransport(network, RESPONSE_TIMEOUT_MS, (transport, signal) =>
+    transport
+      .request(server, { method: 'GET', path }, signal)
+      .then((response) => toReply<T>(server, response, FIELDS[path]))
+      .catch((error) => classifyRequestError(error, server, signal)),
+  )
+}
+
+async function fetchStatus(
+  network: PeerNetwork,
+  server: string,
+): Promise<PeerStatus | null> {
+  const reply = await fetchOnce<PeerStatus>(network, server, '/status')
+  return reply.outcome === 'done' ? reply.result : null
 }
 
 /**

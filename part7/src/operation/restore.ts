@@ -130,7 +130,7 @@ function restoreSurvivor(
   const marker = new RestoreMarker(directory, 'log')
   const result = withStorage(directory, (storage) => {
     const oldCluster = replay(storage)
-    if (oldCluster.lastIndex === 0 && identity.rejectedBy()) {
+    if (oldCluster.lastIndex === 0 && (identity.isStarted || identity.rejectedBy())) {
       throw new StartError(
         `${directory} has no entries; restore a server that kept its data, or a backup`,
       )

@@ -107,10 +107,9 @@ export class KeyValueServer {
     this.tls = tls
     const { id, members, timing, lease, logger, folder, timeoutMs } = options
     this.storage = storage
-    const identity = new StoredIdentity(folder, (cluster) => {
-      this.raftServer.consensus.configurations.cluster = cluster
-      logger.info({ cluster }, `is of cluster ${cluster}`)
-    })
+    const identity = new StoredIdentity(folder, (cluster) =>
+      logger.info({ cluster }, `is of cluster ${cluster}`),
+    )
     this.testLog = new TestLog('part7', id)
     const warnings = new RateLimitedWarnings(logger)
     const consensus = () => this.raftServer.consensus

@@ -51,7 +51,7 @@ test("an empty server doesn't pass for a member of an earlier release's cluster"
   const onDataLoss = vi.fn()
   const { refusal } = await sendHeartbeat({ onDataLoss }, 'old')
   expect(refusal).toContain('server 0 has lost its data')
-  expect(onDataLoss).toHaveBeenCalledWith('old', 1)
+  expect(onDataLoss).toHaveBeenCalledWith('old', 1, undefined)
 })
 
 test('an empty server follows such a cluster once it has asked to join', async () => {

@@ -148,7 +148,7 @@ test('a server that is waiting to join ignores a survivor of the old cluster', {
   const joiner = await start(directory, two, { members: [], join: [one.http] }, log)
   void joiner.join()
   await vi.waitFor(() => {
-    expect(log.join()).toContain('but server 0 to old')
+    expect(log.join()).toContain('server 1 has not joined a cluster')
     expect(log.join()).toContain(`${one.http} knows no leader`)
   }, 20_000)
   expect(await fetchMembership(one)).toMatchObject({ leader: null })

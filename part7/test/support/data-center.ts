@@ -66,6 +66,8 @@ export class DataCenter {
   readonly hosts: readonly Host[]
   /** The keys of the acknowledged writes, by cluster ID. */
   readonly acknowledged = new Map<string, string[]>()
+  /** Old copies. Their writes are lost, even if they were acknowledged. */
+  readonly outdated = new Set<Directory>()
   hasFaults = true
   private readonly simulation: Simulation
   private readonly operator: ClientEnvironment
@@ -220,7 +222,8 @@ export class DataCenter {
       process.node.service.request({ op: 'put', key, value: '' }, ({ outcome }) => {
         const cluster = logSummaryOf(process).cluster
         if (!this.acknowledged.has(cluster)) this.acknowledged.set(cluster, [])
-        if (outcome === 'done') this.acknowledged.get(cluster)?.push(key)
+        if (outcome !== 'done' || this.outdated.has(process.directory)) return
+        this.acknowledged.get(cluster)?.push(key)
       })
     })
   }

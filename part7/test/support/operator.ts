@@ -2,7 +2,7 @@
 import { expect } from 'vitest'
 import type { Member } from '../../src/operation/members.ts'
 import { type DataCenter, type Host, logSummaryOf, memberAt } from './data-center.ts'
-import { pairsOf, replayDisk, restoreDisk } from './disks.ts'
+import { copyDisk, pairsOf, replayDisk, restoreDisk } from './disks.ts'
 import { type CommandLine, Directory } from './simulated-process.ts'
 
 export const FOUNDERS = [0, 1, 2].map((machine) => memberAt(machine))
@@ -159,6 +159,13 @@ export class Operator {
 
 export function ownOf({ command }: Host): Member {
   return (command as CommandLine).own
+}
+
+export function copyOf({ storage, files }: Directory): Directory {
+  const copy = new Directory()
+  copyDisk(storage, copy.storage)
+  for (const [name, text] of files) copy.files.set(name, text)
+  return copy
 }
 
 export function keysOn({ storage }: Directory): string[] {

@@ -91,9 +91,7 @@ export class SimulatedProcess {
       onRejected: exit,
     }
     const consensus = () => this.node.consensus
-    const identity = storedIn(directory, (cluster) => {
-      consensus().configurations.cluster = cluster
-    })
+    const identity = storedIn(directory)
     const bootstrap = new Bootstrap(options, identity, consensus, network)
     const apply: ServerDependencies['apply'] = ({ command }) => {
       if (command === null) this.localMember.noteConfiguration()
@@ -133,7 +131,7 @@ export class SimulatedProcess {
   start(): void {
     this.node.start()
     this.localMember.start(() => false)
-    this.localMember.join().catch(this.environment.exit)
+    this.localMember.join().catch(() => {})
   }
 
   stop(): void {
@@ -191,7 +189,7 @@ export class SimulatedProcess {
   }
 }
 
-function storedIn({ files }: Directory, onJoin: (cluster: string) => void) {
+function storedIn({ files }: Directory) {
   class MemoryIdentity extends StoredIdentity {
     protected override read(name: string) {
       return files.get(name) ?? null
@@ -201,7 +199,7 @@ function storedIn({ files }: Directory, onJoin: (cluster: string) => void) {
       files.set(name, text)
     }
   }
-  return new MemoryIdentity('its directory', onJoin)
+  return new MemoryIdentity('its directory')
 }
 
 /** An HTTP client on the simulated network. `wake` lets the waiting code continue. */
