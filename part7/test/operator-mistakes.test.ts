@@ -408,6 +408,20 @@ describe('an operator', () => {
     },
   )
 
+  mistake('stops the only server in --join too early', async (op, hosts) => {
+    const { dc } = op
+    await op.settle()
+    const leader = op.members.find(
+      (host) => host.process?.node.consensus.role === 'Leader',
+    ) as Host
+    const [, , , spare] = hosts
+    dc.start(spare, { own: op.newMember(spare), join: [ownOf(leader).http] })
+    await dc.until('it asks', () => spare.output.includes('joining the cluster'), 0.1)
+    expect(spare.process?.node.consensus.report().lastLogIndex).toBe(0)
+    await op.remove(leader)
+    op.members.push(spare)
+  })
+
   mistake('replaces every disk, and updates only its own entry', async (op, hosts) => {
     for (const host of hosts.slice(0, 3)) {
       await op.remove(host)

@@ -49,7 +49,9 @@ export class Bootstrap implements ClusterIdentity {
   private readonly consensus: () => ConsensusModule
   private readonly warnings: RateLimitedWarnings
   private readonly stopController = new AbortController()
-  private decision: Decision = { state: 'resume' }
+  private decision: Decision = { row: 11, state: 'resume' }
+  /** The members according to its last contact, in case that one disappears. */
+  private learned: readonly Member[] = []
   private rejection: Error | null = null
 
   constructor(
@@ -110,6 +112,7 @@ export class Bootstrap implements ClusterIdentity {
     const by = `server ${reportedBy}${http ? ` at ${http}` : ''}`
     const { lastLogIndex } = this.consensus().report()
     this.stored.markRejected(cluster, by, lastLogIndex)
+    this.awaited = null
     try {
       this.decide([])
     } catch (error) {
@@ -146,10 +149,11 @@ export class Bootstrap implements ClusterIdentity {
 
   private async askUntilSettled(own: Member, said: readonly Member[]): Promise<void> {
     const { clock } = this.network
-    const { members, logger } = this.options
+    const { members, join, logger } = this.options
     const { signal } = this.stopController
     const delayMs = members.length === 1 ? LONE_FOUNDING_DELAY_MS : FOUNDING_DELAY_MS
-    const waitsUntil = clock.now() + delayMs
+    const eagerUntil = clock.now() + FOUNDING_DELAY_MS
+    let silentSince = clock.now()
     let hasAsked = false
     do {
       const { isStarted } = this
@@ -157,14 +161,17 @@ export class Bootstrap implements ClusterIdentity {
       if (signal.aborted) return
       // Responses from before it became a member would deny that it is one.
       if (isStarted !== this.isStarted) continue
-      const hasWaited = clock.now() >= waitsUntil
-      const decision = this.decide(peers, failures, hasWaited)
-      const through = decision.state === 'join' ? decision.through : null
+      if (peers.some(({ cluster }) => cluster)) silentSince = clock.now()
+      const decision = this.decide(peers, failures, clock.now() >= silentSince + delayMs)
+      const isEager = clock.now() < eagerUntil
+      if (!isEager || join.length > 0) this.explainDelay(peers, failures)
+      const through =
+        decision.state === 'join' && decision.asks && decision.contact.address
       if (through && !hasAsked)
         logger.info({ join: [through] }, `joining the cluster through ${through}`)
       if (through) await this.askToBeAdded(own, through)
-      hasAsked ||= through !== null
-      const pauseMs = hasWaited && !through ? IDLE_INTERVAL_MS : EAGER_INTERVAL_MS
+      hasAsked ||= Boolean(through)
+      const pauseMs = isEager || through ? EAGER_INTERVAL_MS : IDLE_INTERVAL_MS
       await new Promise<void>((resolve) => clock.setTimeout(resolve, pauseMs))
     } while (!signal.aborted && !this.isSettled(own))
     if (!hasAsked || signal.aborted) return
@@ -179,14 +186,21 @@ export class Bootstrap implements ClusterIdentity {
     failures: readonly Failure[] = [],
     hasWaited = false,
   ): Decision {
-    const { stored, isEmpty, cluster, isStarted, awaited } = this
+    const { stored, isEmpty, cluster, isStarted, hasLeader } = this
     const { id, join, members } = this.options
     const flag = join.length > 0 ? '--join' : members.length > 0 ? '--cluster' : null
     const rejection = stored.rejection(isEmpty)
     const { directory } = stored
     const decision = decide({
       ...{ id, directory, isEmpty, cluster, isStarted, rejection },
-      ...{ flag, awaited, peers, failures, hasWaited },
+      ...{
+        flag,
+        isJoining: this.awaited !== null,
+        hasLeader,
+        peers,
+        failures,
+        hasWaited,
+      },
     })
     this.decision = decision
     if (decision.state === 'stop') {
@@ -195,21 +209,35 @@ export class Bootstrap implements ClusterIdentity {
       if (cluster) stored.markRejected(cluster, by)
       throw new StartError(decision.why)
     }
-    if (decision.state === 'join') this.awaited = decision.cluster
+    if (decision.state === 'join') {
+      this.awaited = decision.contact.cluster
+      this.learned = decision.contact.members
+    }
     if (flag === '--cluster') {
       this.consensus().configurations.mayFound =
         decision.state === 'resume' || (decision.state === 'found' && decision.mayLead)
     }
-    if ('why' in decision && decision.why) this.warnings.say(decision.why)
+    if (decision.why) this.warnings.say(decision.why)
     return decision
   }
 
-  /** Asks the servers in its flags, and those in its log, since the former may be gone. */
+  private explainDelay(peers: readonly Peer[], failures: readonly Failure[]): void {
+    const leaderless = peers.filter(({ leader }) => leader === null)
+    const reasons = [
+      ...leaderless.map(({ address }) => `${address} knows no leader`),
+      ...failures.map(({ reason }) => reason),
+    ]
+    if (this.hasLeader) return
+    for (const reason of reasons) this.warnings.say(`waiting for a leader: ${reason}`)
+  }
+
+  /** Asks the servers in its flags, and the members it knows, since those may be gone. */
   private async askPeers(own: Member, listed: readonly Member[]) {
     const { configurations, role } = this.consensus()
     const { latest, members } = configurations
     const isOurs = latest.index > 0 && configurations.isOurs(latest)
-    const known = [...listed, ...(isOurs ? members.map(fromRaftMember) : [])]
+    const known = [...listed, ...(isOurs ? members.map(fromRaftMember) : this.learned)]
+    const flagged = [...this.options.join, ...listed.map(({ http }) => http)]
     // A member that has moved may win the election, and must then add itself.
     const isAsked = (http: string) => http !== own.http || role === 'Leader'
     const others = known.filter(({ id }) => id !== own.id).map(({ http }) => http)
@@ -224,6 +252,13 @@ export class Bootstrap implements ClusterIdentity {
       const { cluster, members } = reply.result
       if (this.cluster && cluster && cluster !== this.cluster)
         this.onOtherCluster(cluster)
+      // A former member's address may belong to another cluster by now.
+      if (
+        !flagged.includes(address) &&
+        cluster &&
+        cluster !== (this.cluster ?? this.awaited)
+      )
+        return
       const listedId = known.find(({ http }) => http === address)?.id
       const listsOurAddress = members.map(formatMember).includes(formatMember(own))
       peers.push({ ...reply.result, address, listedId, listsOurAddress })
@@ -253,13 +288,12 @@ export class Bootstrap implements ClusterIdentity {
 
   /** Whether it has a leader, and a committed configuration with this server in it. */
   private isSettled(own: Member): boolean {
-    const { configurations } = this.consensus()
-    const { leaderId, commitIndex } = this.consensus().report()
+    const { configurations, commitIndex } = this.consensus()
     const { latest, members } = configurations
     const isPlaced =
       this.options.join.length === 0 ||
       members.map(fromRaftMember).map(formatMember).includes(formatMember(own))
-    return this.isStarted && isPlaced && leaderId !== null && latest.index <= commitIndex
+    return this.isStarted && isPlaced && this.hasLeader && latest.index <= commitIndex
   }
 
   private reject(error: Error): void {
@@ -268,6 +302,10 @@ export class Bootstrap implements ClusterIdentity {
     this.stop()
     this.consensus().stop()
     this.options.onRejected?.(error)
+  }
+
+  private get hasLeader(): boolean {
+    return this.consensus().report().leaderId !== null
   }
 
   private get isEmpty(): boolean {

@@ -1,22 +1,19 @@
 /**
  * What a starting server does, given its directory, its flags and its peers' responses.
- * The numbers are the rows of the table under "Start-up" in docs/running.md.
+ * Each `row` is one of the table under "Start-up" in docs/running.md.
  */
 import { hasStarted } from '../cluster-identity.ts'
 import type { PeerStatus } from './admin.ts'
 import type { Rejection } from './identity.ts'
 
 /** `why` is for the operator. */
-export type Decision =
-  /** It votes in a first election, and campaigns if it may lead. */
+export type Decision = { readonly row: number; readonly why?: string } & (
   | { readonly state: 'found'; readonly mayLead: boolean }
-  /** It accepts only this cluster, and asks to be added if it knows whom to ask. */
-  | { readonly state: 'join'; readonly cluster: string; readonly through: string | null }
-  /** It does what its log says. */
-  | { readonly state: 'resume'; readonly why?: string }
-  /** It doesn't campaign. Without a cluster it doesn't vote, and may even be closed. */
-  | { readonly state: 'wait'; readonly isClosed?: boolean; readonly why?: string }
+  | { readonly state: 'join'; readonly contact: Witness; readonly asks: boolean }
+  | { readonly state: 'resume' }
+  | { readonly state: 'wait'; readonly isClosed?: boolean }
   | { readonly state: 'stop'; readonly why: string; readonly rejection?: Rejection }
+)
 
 export interface Facts {
   readonly id: number
@@ -29,12 +26,14 @@ export interface Facts {
   readonly rejection: Rejection | null
   /** `--cluster` counts only if it lists this server. */
   readonly flag: '--join' | '--cluster' | null
-  /** The cluster of an earlier decision to join. */
-  readonly awaited: string | null
+  /** Whether this process has decided to join before. */
+  readonly isJoining: boolean
+  /** Whether a leader is in contact with this server. */
+  readonly hasLeader: boolean
   /** Those that responded. Null until it has asked. */
   readonly peers: readonly Peer[] | null
   readonly failures: readonly Failure[]
-  /** Whether a peer that has still not responded may be presumed down. */
+  /** Whether a silent peer may be presumed down. */
   readonly hasWaited: boolean
 }
 
@@ -52,84 +51,86 @@ export interface Failure {
   readonly isFinal?: boolean
 }
 
-/** The first row that applies decides. */
-export function decide(facts: Facts): Decision {
-  const { id, isEmpty, cluster, isStarted, rejection, flag, failures } = facts
-  const peers = facts.peers ?? []
-  const witnesses = witnessesIn(facts)
-  const usable = witnesses.filter((peer) => peer.cluster !== rejection?.cluster)
-  const informed = usable.filter(
-    (peer) => peer.cluster === usable[0]?.cluster && hasHeardOf(id, peer),
-  )
-  const contact = informed[0] ?? (isStarted ? undefined : usable[0])
-  const isLed = usable.some(knowsLeader)
-
-  // 1 to 3: it lacks the data that its ID once had.
-  if (isEmpty && isStarted) return { state: 'stop', why: missingLog(facts) }
-  const objector = isEmpty && witnesses.find((peer) => hasStarted(id, peer))
-  if (objector) {
-    const rejection = { cluster: objector.cluster, by: nameOf(objector) }
-    return { state: 'stop', why: lostData(facts, rejection), rejection }
-  }
-  if (rejection && !(isEmpty && contact)) {
-    if (isEmpty && !facts.peers) return { state: 'wait', isClosed: true }
-    return { state: 'stop', why: lostData(facts, rejection) }
-  }
-
-  // 4 and 5: --join points at the wrong place.
-  if (flag === '--join' && !isLed) {
-    const rival = peers.find(knowsLeader)
-    if (cluster && rival?.cluster)
-      return { state: 'stop', why: otherCluster(facts, rival) }
-    const refusal = !isStarted && failures.find(({ isFinal }) => isFinal)
-    if (refusal) return { state: 'stop', why: cannotJoin(facts, refusal.reason) }
-  }
-
-  // 6 to 8: it asks to be added only where that can't overwrite a member's data.
-  const amnesiac = witnesses.find((peer) => leads(peer) && !hasHeardOf(id, peer))
-  if (isStarted && amnesiac) return { state: 'resume', why: oldCopy(facts, amnesiac) }
-  const mayAsk = flag === '--join' || (flag === '--cluster' && (isEmpty || cluster))
-  const through = mayAsk && contact && needsAdding(facts, contact) ? contact : null
-  if (through)
-    return { state: 'join', cluster: through.cluster, through: through.address }
-  if (!isEmpty) return { state: 'resume', ...(flag === '--join' && noLeader(facts)) }
-
-  // 9 to 13: it's empty, and a cluster may exist.
-  if (cluster && !isLed)
-    return { state: 'wait', ...(facts.hasWaited && { why: emptyLog(facts) }) }
-  if (contact) return { state: 'join', cluster: contact.cluster, through: null }
-  if (flag === '--join')
-    return { state: 'wait', isClosed: !facts.awaited, ...noLeader(facts) }
-  const stranger = peers.find((peer) => peer.cluster !== null)
-  if (stranger) return { state: 'wait', why: wrongId(facts, stranger) }
-  const haveAllResponded = peers.length > 0 && failures.length === 0
-  if (flag === null || facts.awaited || !(haveAllResponded || facts.hasWaited))
-    return { state: 'wait' }
-
-  // 14: a peer with entries, such as one upgraded from part 6, must win the election.
-  return { state: 'found', mayLead: peers.every(({ log }) => log.last === 0) }
-}
-
 type Witness = Peer & { readonly cluster: string }
 
-/** The peers that can speak for this server's cluster, with the best informed first. */
+/** The first row that applies decides. */
+export function decide(facts: Facts): Decision {
+  const { id, isEmpty, cluster, isStarted, rejection, flag, isJoining, failures } = facts
+  const peers = facts.peers ?? []
+  const witnesses = witnessesIn(facts)
+  const contact = contactAmong(witnesses, facts)
+  const isLed = facts.hasLeader || witnesses.some(knowsLeader)
+
+  if (isEmpty && isStarted) return { row: 1, state: 'stop', why: missingLog(facts) }
+  const objector = witnesses.find((peer) => hasStarted(id, peer))
+  if (isEmpty && objector) {
+    const rejection = { cluster: objector.cluster, by: nameOf(objector) }
+    return { row: 2, state: 'stop', why: lostData(facts, rejection), rejection }
+  }
+  if (rejection && !isEmpty)
+    return { row: 3, state: 'stop', why: lostData(facts, rejection) }
+  if (rejection && !facts.peers) return { row: 4, state: 'wait', isClosed: true }
+  if (rejection && !contact && !isJoining)
+    return { row: 5, state: 'stop', why: lostData(facts, rejection) }
+
+  const rival = peers.find((peer) => peer.cluster && knowsLeader(peer))
+  if (flag === '--join' && cluster && !isLed && rival)
+    return { row: 6, state: 'stop', why: otherCluster(facts, rival) }
+  const refusal = failures.find(({ isFinal }) => isFinal)
+  if (flag === '--join' && !isStarted && !isLed && refusal)
+    return { row: 7, state: 'stop', why: cannotJoin(facts, refusal.reason) }
+
+  const copy = witnesses.find((peer) => leads(peer) && !hasHeardOf(id, peer))
+  if (isStarted && copy) return { row: 8, state: 'resume', why: oldCopy(facts, copy) }
+  if (contact && knowsLeader(contact) && !contact.listsOurAddress) {
+    if (flag === '--join') return { row: 9, state: 'join', contact, asks: true }
+    const isNew = !isStarted && !hasStarted(id, contact)
+    // Entries without a cluster ID are from part 6, or from a first election.
+    if (flag === '--cluster' && isNew && (isEmpty || cluster))
+      return { row: 10, state: 'join', contact, asks: true }
+  }
+  if (!isEmpty || (cluster && facts.hasLeader)) return { row: 11, state: 'resume' }
+
+  if (cluster && !isLed && facts.peers)
+    return { row: 12, state: 'wait', why: emptyLog(facts) }
+  if (contact) return { row: 13, state: 'join', contact, asks: false }
+  if (flag !== '--cluster' || cluster || isJoining)
+    return {
+      row: 14,
+      state: 'wait',
+      isClosed: flag === '--join' && !cluster && !isJoining,
+    }
+  const stranger = peers.find((peer) => peer.cluster)
+  if (stranger) return { row: 15, state: 'wait', why: wrongId(facts, stranger) }
+  const haveAllResponded = peers.length > 0 && failures.length === 0
+  if (!haveAllResponded && !facts.hasWaited) return { row: 16, state: 'wait' }
+  // A peer with entries, such as one upgraded from part 6, must win the election.
+  return { row: 17, state: 'found', mayLead: peers.every(({ log }) => log.last === 0) }
+}
+
+/** The peers that can speak for this server's cluster. */
 function witnessesIn({ cluster, flag, peers }: Facts): Witness[] {
-  const isWitness = (peer: Peer): peer is Witness => {
-    if (peer.cluster === null) return false
-    if (cluster !== null) return peer.cluster === cluster
+  return (peers ?? []).filter((peer): peer is Witness => {
+    if (!peer.cluster) return false
+    if (cluster) return peer.cluster === cluster
     // One without a leader may be a survivor of a cluster that a restore has replaced.
     if (flag === '--join') return knowsLeader(peer)
     // After a lost disk, the same address comes back with a new ID.
     return [peer.id, ...peer.removed].some((id) => id === peer.listedId)
-  }
-  const rank = (peer: Peer) => Number(leads(peer)) + Number(knowsLeader(peer))
-  return (peers ?? []).filter(isWitness).sort((a, b) => rank(b) - rank(a))
+  })
 }
 
-/** Only `--join` moves a member that has started, or is told that it was removed. */
-function needsAdding({ id, flag }: Facts, peer: Peer): boolean {
-  if (!knowsLeader(peer) || peer.listsOurAddress) return false
-  return flag === '--join' || !hasStarted(id, peer)
+/** One that hasn't heard of us, while another has, may be an old copy or follow one. */
+function contactAmong(witnesses: readonly Witness[], facts: Facts): Witness | undefined {
+  const rank = (peer: Peer) => Number(leads(peer)) + Number(knowsLeader(peer))
+  const ranked = witnesses
+    .filter(({ cluster }) => cluster !== facts.rejection?.cluster)
+    .sort((a, b) => rank(b) - rank(a))
+  const [best] = ranked
+  const informed = ranked.find(
+    (peer) => peer.cluster === best?.cluster && hasHeardOf(facts.id, peer),
+  )
+  return informed ?? (facts.isStarted ? undefined : best)
 }
 
 const leads = (peer: Peer): boolean => peer.leader === peer.id
@@ -202,15 +203,6 @@ function wrongId({ directory }: Facts, peer: Peer): string {
   return (
     `--cluster lists server ${peer.listedId} at ${peer.address}, but that is server ` +
     `${peer.id} of cluster ${peer.cluster}; ${directory} stays empty until you correct ` +
-    '--cluster or stop that server'
+    'the ID or the address in --cluster'
   )
-}
-
-function noLeader({ peers, failures }: Facts): { why?: string } {
-  if (!peers || peers.some(knowsLeader)) return {}
-  const reasons = [
-    ...peers.map(({ address }) => `${address} knows no leader`),
-    ...failures.map(({ reason }) => reason),
-  ]
-  return { why: `retrying the join: ${reasons.join('; ') || 'it names only itself'}` }
 }

@@ -5,8 +5,8 @@ import { memberAt } from '../support/data-center.ts'
 
 const BLANK: Facts = {
   ...{ id: 2, directory: 'data/2', isEmpty: true, cluster: null, isStarted: false },
-  ...{ rejection: null, flag: '--cluster', awaited: null, peers: [], failures: [] },
-  hasWaited: true,
+  ...{ rejection: null, flag: '--cluster', isJoining: false, peers: [], failures: [] },
+  ...{ hasLeader: false, hasWaited: true },
 }
 const LEARNER = { isEmpty: false, cluster: 'ours' }
 const MEMBER = { ...LEARNER, isStarted: true }
@@ -38,66 +38,73 @@ const says = (state: string, pattern: string) => ({
   state,
   why: expect.stringMatching(new RegExp(`(?=.*data/2).*${pattern}`)),
 })
-const ASKS = { state: 'join', cluster: 'ours', through: 'a:1' }
+const ASKS = { state: 'join', asks: true, contact: { address: 'a:1' } }
+const MOVED = { ...LISTS_US, listsOurAddress: false }
+const RESUMES = { state: 'resume' }
+const WAITS = { state: 'wait' }
+const CLOSED = { ...WAITS, isClosed: true }
 
-test.each<[string, Partial<Facts>, object]>([
-  ['1', { ...MEMBER, isEmpty: true }, says('stop', 'log is missing')],
-  ['2', peers(LISTS_US), says('stop', 'a:1.*Quorum loss')],
-  ['2, if removed', peers({ removed: [2] }), says('stop', 'a:1')],
-  ['3', REJECTED, says('stop', 'b:1.*delete data/2')],
-  ['3, under the same cluster', { ...REJECTED, ...peers({}) }, says('stop', 'b:1')],
-  ['3, for an old copy', { ...REJECTED, ...MEMBER }, says('stop', 'old copy')],
-  ['3, before asking', { ...REJECTED, peers: null }, { state: 'wait', isClosed: true }],
-  ['4', { ...MEMBER, ...JOIN, ...peers({ cluster: 'other' }) }, says('stop', 'a:1')],
-  ['5', { ...JOIN, ...REFUSED }, says('stop', 'a:1 responded')],
-  ['6', { ...MEMBER, ...JOIN, ...peers({}) }, says('resume', 'old copy')],
-  ['7', peers({}), ASKS],
-  ['7, after a crash', { ...LEARNER, ...peers({}) }, ASKS],
-  ['7, by a replaced ID', peers({ listedId: 1, removed: [1] }), ASKS],
+test.each<[number, string, Partial<Facts>, object]>([
+  [1, 'a deleted log', { ...MEMBER, isEmpty: true }, says('stop', 'log is missing')],
+  [2, 'a lost disk', peers(LISTS_US), says('stop', 'a:1.*Quorum loss')],
+  [2, 'a removed ID', peers({ removed: [2] }), says('stop', 'a:1')],
+  [3, 'an old copy', { ...REJECTED, ...MEMBER }, says('stop', 'old copy')],
+  [4, 'before asking', { ...REJECTED, peers: null }, CLOSED],
+  [5, 'nobody to ask', REJECTED, says('stop', 'b:1.*delete data/2')],
+  [5, 'the same cluster', { ...REJECTED, ...peers({}) }, says('stop', 'b:1')],
   [
-    '7, after a restore',
-    { ...REJECTED, ...peers({ cluster: 'new' }) },
-    { ...ASKS, cluster: 'new' },
+    6,
+    'a wrong --join',
+    { ...MEMBER, ...JOIN, ...peers({ cluster: 'x' }) },
+    says('stop', 'a:1'),
   ],
+  [7, 'no credentials', { ...JOIN, ...REFUSED }, says('stop', 'a:1 responded')],
   [
-    '7, to move',
-    { ...MEMBER, ...JOIN, ...peers({ ...LISTS_US, listsOurAddress: false }) },
-    ASKS,
+    8,
+    'a leader’s old copy',
+    { ...MEMBER, ...JOIN, ...peers({}) },
+    says('resume', 'old copy'),
   ],
+  [9, 'a move', { ...MEMBER, ...JOIN, ...peers(MOVED) }, ASKS],
+  [10, 'a new server', peers({}), ASKS],
+  [10, 'a join cut short', { ...LEARNER, ...peers({}) }, ASKS],
+  [10, 'a replaced ID', peers({ listedId: 1, removed: [1] }), ASKS],
+  [10, 'after a restore', { ...REJECTED, ...peers({ cluster: 'new' }) }, ASKS],
+  [11, 'no move without --join', { ...MEMBER, ...peers(MOVED) }, RESUMES],
+  [11, 'a lagging peer', { ...MEMBER, ...JOIN, ...peers({ leader: 1 }) }, RESUMES],
   [
-    '8',
-    { ...MEMBER, ...peers({ ...LISTS_US, listsOurAddress: false }) },
-    { state: 'resume' },
-  ],
-  [
-    '8, if a follower lags',
-    { ...MEMBER, ...JOIN, ...peers({ leader: 1 }) },
-    { state: 'resume' },
-  ],
-  [
-    '8, if any peer lists it',
+    11,
+    'one peer lists it',
     { ...LEARNER, ...peers({}, { ...LISTS_US, leader: null }) },
-    { state: 'resume' },
+    RESUMES,
   ],
-  ['8, after part 6', { isEmpty: false, ...peers({}) }, { state: 'resume' }],
-  ['9', { cluster: 'ours' }, says('wait', 'log is empty')],
-  ['10', peers({ ...LISTS_US, unstarted: [2] }), { ...ASKS, through: null }],
+  [11, 'a log from part 6', { isEmpty: false, ...peers({}) }, RESUMES],
+  [11, 'a snapshot is arriving', { cluster: 'ours', hasLeader: true }, RESUMES],
+  [12, 'an empty log', { cluster: 'ours' }, says('wait', 'log is empty')],
   [
-    '11',
-    { ...JOIN, ...peers({ ...LISTS_US, leader: null }) },
-    { state: 'wait', isClosed: true, why: expect.stringContaining('a:1') },
+    13,
+    'a late founder',
+    peers({ ...LISTS_US, unstarted: [2] }),
+    { ...ASKS, asks: false },
   ],
-  ['12', peers({ listedId: 12 }), says('wait', 'server 12 at a:1')],
-  ['13', { ...peers(EMPTY), ...SILENT, hasWaited: false }, { state: 'wait' }],
-  ['13, if unlisted', { flag: null }, { state: 'wait' }],
-  ['13, once it has seen a cluster', { awaited: 'ours' }, { state: 'wait' }],
-  ['14', { ...peers(EMPTY), hasWaited: false }, { state: 'found', mayLead: true }],
-  ['14, with silent peers', SILENT, { state: 'found', mayLead: true }],
+  [14, 'no leader', { ...JOIN, ...peers({ ...LISTS_US, leader: null }) }, CLOSED],
+  [14, 'no flags', { flag: null }, { ...WAITS, isClosed: false }],
+  [14, 'its contact is gone', { ...REJECTED, isJoining: true }, WAITS],
+  [15, 'a wrong address', peers({ listedId: 12 }), says('wait', 'server 12 at a:1')],
+  [16, 'a silent peer', { ...peers(EMPTY), ...SILENT, hasWaited: false }, WAITS],
   [
-    '14, beside entries',
+    17,
+    'empty peers',
+    { ...peers(EMPTY), hasWaited: false },
+    { state: 'found', mayLead: true },
+  ],
+  [17, 'silent peers', SILENT, { state: 'found', mayLead: true }],
+  [
+    17,
+    'a peer with entries',
     peers({ ...EMPTY, log: { last: 1 } }),
     { state: 'found', mayLead: false },
   ],
-])('row %s', (_, facts, expected) => {
-  expect(decide({ ...BLANK, ...facts })).toMatchObject(expected)
+])('row %i: %s', (row, _, facts, expected) => {
+  expect(decide({ ...BLANK, ...facts })).toMatchObject({ row, ...expected })
 })
