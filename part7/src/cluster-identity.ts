@@ -95,7 +95,7 @@ export class IdentityCheck {
   /** @returns why the request must be rejected, or null if Raft may handle it. */
   objectionTo(from: number, sender: RequestHeader, args: object): string | null {
     const { id, identity } = this
-    const { configurations, currentTerm, role } = this.consensus
+    const { currentTerm } = this.consensus
     const { leaderId, candidateId, term = 0 } = args as Partial<Request>
     if (identity.isClosed) return `server ${id} has not joined a cluster`
     const ownCluster = identity.cluster ?? identity.awaited ?? null
@@ -108,24 +108,30 @@ export class IdentityCheck {
     // A log from part 6 names no cluster, so we have to trust it.
     const isForeign = this.cluster !== null && this.cluster !== sender.cluster
     const isFromLeader = leaderId !== undefined && term >= currentTerm
-    // Nobody can be elected without the vote of a sole member, unless it's an old copy.
-    const isOverruled =
-      isFromLeader &&
-      role === 'Leader' &&
-      configurations.members.every((each) => each.id === id)
-    if (
-      sender.cluster &&
-      sender.expectsData &&
-      (this.isEmpty || isForeign || isOverruled)
-    ) {
+    const lacksData = this.isEmpty || isForeign || (isFromLeader && this.rulesOut(from))
+    if (sender.cluster && sender.expectsData && lacksData) {
       identity.onDataLoss?.(sender.cluster, from, sender.address)
       return `server ${id} has lost its data; remove it, and add it with a new ID`
     }
     // A leader has every committed entry (§5.4), including the one that added us.
     if (isFromLeader && identity.isStarted && !sender.expectsData)
       return `server ${id} is a member, but server ${from} hasn't heard of it`
-    const isVote = candidateId !== undefined
-    return isVote && identity.isWaiting ? `server ${id} has not joined a cluster` : null
+    if (candidateId === undefined) return null
+    if (this.rulesOut(from)) return `server ${id} is the only member of its cluster`
+    return identity.isWaiting ? `server ${id} has not joined a cluster` : null
+  }
+
+  /**
+   * A sole member can elect itself, so it votes for no stranger, and none can win without
+   * it. If one leads anyway, this server runs from an old copy of its data.
+   */
+  private rulesOut(otherId: number): boolean {
+    const { configurations, votedFor } = this.consensus
+    const { latest, members } = configurations
+    const isAlone = members.length === 1 && configurations.isMember(this.id)
+    const isKnown =
+      votedFor === otherId || latest.configuration.removed.includes(otherId)
+    return isAlone && !isKnown && latest.index > 0 && configurations.isOurs(latest)
   }
 
   /** Before Raft handles a request: a server joins the cluster of the leader it follows. */

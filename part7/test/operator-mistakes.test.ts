@@ -319,6 +319,7 @@ describe('an operator', () => {
     await op.settle()
     const commands = new Map(op.members.map((host) => [host, host.command]))
     for (const host of op.members) dc.stop(host)
+    await dc.wait(200)
 
     founder.directory = copy
     dc.outdated.add(copy)
@@ -340,6 +341,7 @@ describe('an operator', () => {
       expect(add).toContain('timed out')
     }
     dc.start(late, commands.get(late) as CommandLine)
+    dc.hasFaults = hasMarker
     await dc.until('the copy is turned away', () => NO_DATA.test(founder.output))
     for (const { output } of [first, second]) expect(output).not.toContain('joining')
     dc.hasFaults = true
@@ -377,7 +379,7 @@ describe('an operator', () => {
       if (dc.pick(true, false)) host.directory.files.delete('started')
       dc.start(host, commands[i] as CommandLine)
     }
-    const isTold = ({ output }: Host) => /its log is (missing|empty)/.test(output)
+    const isTold = ({ output }: Host) => /has no data|its log is empty/.test(output)
     await dc.until('each one says so', () => members.every(isTold))
     expect(op.hasRival()).toBe(false)
     for (const [i, host] of members.entries()) {
