@@ -160,9 +160,7 @@ async function startCluster(directory: string, signal: AbortSignal): Promise<str
 async function killLeader(page: Page): Promise<void> {
   const leader = page.locator('.card.role-leader')
   await page.getByRole('button', { name: 'Heal all' }).click()
-  await page
-    .getByRole('button', { name: 'Pause', disabled: true })
-    .waitFor({ state: 'hidden' })
+  await page.locator('.lamps .up').nth(2).waitFor()
   await leader.waitFor()
   for (const color of ['blue', 'green']) await put(page, color)
   const id = await leader.getAttribute('data-server')

@@ -15,7 +15,7 @@ usePageFixture()
 
 async function openCluster(...args: readonly string[]) {
   const started = await startClusterCommand(...args)
-  const page = await browser.newPage({ viewport: { width: 1280, height: 800 } })
+  const page = await browser.newPage({ viewport: { width: 1280, height: 720 } })
   const errors: string[] = []
   page.on('pageerror', (error) => errors.push(error.message))
   page.on('console', (line) => {
@@ -27,8 +27,17 @@ async function openCluster(...args: readonly string[]) {
 }
 
 const card = (page: Page, id: number) => page.locator(`[data-server="${id}"]`)
-const press = (page: Page, id: number, name: string) =>
-  card(page, id).getByRole('button', { name, exact: true }).click()
+
+/** Clicks a card's button, which may be in its menu. */
+async function press(page: Page, id: number, name: string, timeout?: number) {
+  const button = card(page, id).getByRole('button', { name, exact: true })
+  const options = timeout ? { timeout } : {}
+  if (!(await button.isVisible())) await card(page, id).locator('summary').click(options)
+  await button.click(options)
+}
+
+const cut = (page: Page, from: number, to: number) =>
+  press(page, from, `cut the link from ${from} to ${to}`)
 
 /** The part of a server's status that describes its peers. */
 interface PeerStatus {
@@ -46,8 +55,7 @@ async function clickUntil(page: Page, { id, name, until }: RetryOptions): Promis
   const serverCard = card(page, id)
   const isDone = async () => {
     if (until.test((await serverCard.textContent()) ?? '')) return true
-    const button = serverCard.getByRole('button', { name, exact: true })
-    await button.click({ timeout: 1_000 }).catch(() => {})
+    await press(page, id, name, 1_000).catch(() => {})
     return false
   }
   await expect.poll(isDone, { ...LONG_WAIT, interval: 1_000 }).toBe(true)
@@ -215,12 +223,18 @@ pageTest(
       expect.objectContaining({ event: 'members', members: [0, 1, 2, 3] }),
     )
 
+    // Eight rows of 31 px, and the table's head.
+    const table = await page.locator('.table').boundingBox()
+    expect(table?.height).toBeGreaterThanOrEqual(9 * 31)
+    expect((table?.y ?? 0) + (table?.height ?? 0)).toBeLessThanOrEqual(720)
+
     await clickUntil(page, { id: 3, name: 'Make leader', until: /Leader/ })
     expect(await get(3)).toContain('"blue"')
     await put('red', 3)
 
     // Link cuts also apply to a server that learned its peers' addresses by joining.
-    for (const id of [0, 1, 2]) await page.locator(`[data-link="cut 3 ${id}"]`).click()
+    for (const id of [0, 1, 2]) await cut(page, 3, id)
+    await card(page, 3).getByText('cut to 0, 1, 2').waitFor()
     const minSilenceMs = async () => {
       const silences = ready.servers.map(async ({ address }) => {
         const response = await fetch(`http://${address}/status`)
@@ -254,6 +268,7 @@ pageTest(
 pageTest('a part with fixed membership has no membership controls', async () => {
   const { page, ready } = await openCluster('--part', 'part6', '--servers', '1')
   expect(await waitForLeader(page)).toBe(0)
+  await card(page, 0).locator('summary').click()
   for (const name of ['Add a server', 'Make leader', 'Remove']) {
     expect(await page.getByRole('button', { name }).count()).toBe(0)
   }
@@ -270,7 +285,7 @@ pageTest('cuts a link one way, then saves the run and opens it', async () => {
   const { page, errors, events } = await openCluster()
   const id = await waitForLeader(page)
   const other = (id + 1) % 3
-  await page.locator(`[data-link="cut ${id} ${other}"]`).click()
+  await cut(page, id, other)
   await expect
     .poll(
       () => events.some(({ text }) => text === `cut the link ${id} → ${other}`),

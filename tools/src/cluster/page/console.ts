@@ -13,7 +13,12 @@ export class KvConsole {
   private readonly keyInput = textField('Key', 'color')
   private readonly valueInput = textField('Value', 'blue')
   private readonly serverSelect = selectField('Server to try first', ['any server'])
-  private readonly responses = h('ol', { class: 'answers', 'aria-live': 'polite' })
+  private readonly responses = h('ol', {
+    class: 'answers',
+    'aria-live': 'polite',
+    'aria-label': 'Responses',
+    tabindex: 0,
+  })
 
   constructor() {
     listen(this.opSelect, { onchange: () => this.toggleValueField() })
@@ -34,8 +39,7 @@ export class KvConsole {
     })
     this.element = h(
       'section',
-      { class: 'console' },
-      h('h2', {}, 'Console'),
+      { class: 'console', 'aria-label': 'Console' },
       form,
       this.responses,
     )

@@ -25,6 +25,8 @@ export class ServerCard {
   private readonly stateLabel = h('span', { class: 'what' })
   private readonly membershipLabel = h('span', { class: 'standing' })
   private readonly addressLabel = h('small')
+  /** A cut or a delay must show while the menu is closed. */
+  private readonly linkFaults = h('span', { class: 'link-faults' })
   private readonly indexList = h('dl', { class: 'indexes' })
   private readonly killButton: HTMLButtonElement
   private readonly pauseButton: HTMLButtonElement
@@ -61,29 +63,27 @@ export class ServerCard {
       title: 'Permanently remove this server from the cluster',
     })
     const membershipButtons = hasMembers ? [this.transferButton, this.removeButton] : []
-    const {
-      badge,
-      stateLabel: role,
-      membershipLabel: standing,
-      addressLabel: location,
-      killButton: kill,
-      pauseButton: stop,
-      isolateButton: block,
-    } = this
+    const { badge, stateLabel, membershipLabel } = this
+    const actions = h(
+      'div',
+      { class: 'do' },
+      this.pauseButton,
+      this.isolateButton,
+      ...membershipButtons,
+    )
+    const menu = createMenu(
+      id,
+      actions,
+      this.cutRow.element,
+      this.delayRow.element,
+      this.addressLabel,
+    )
     this.element = h(
       'article',
       { class: 'card', 'aria-label': `Server ${id}`, 'data-server': id },
-      h(
-        'header',
-        {},
-        badge,
-        h('h2', {}, `Server ${id}`),
-        role,
-        h('div', { class: 'where' }, location, standing),
-      ),
+      h('header', {}, badge, h('h2', {}, `Server ${id}`), stateLabel),
       this.indexList,
-      h('div', { class: 'do' }, kill, stop, block, ...membershipButtons),
-      h('div', { class: 'links' }, this.cutRow.element, this.delayRow.element),
+      h('div', { class: 'do' }, this.killButton, menu, membershipLabel, this.linkFaults),
     )
   }
 
@@ -111,6 +111,12 @@ export class ServerCard {
     this.isolateButton.disabled = !usable.isolateOrReconnect
     this.transferButton.disabled = !usable.makeLeader
     this.removeButton.disabled = !usable.remove
+    this.linkFaults.textContent = [
+      server.cutTo.length > 0 && `cut to ${server.cutTo.join(', ')}`,
+      server.slowTo.length > 0 && `delay to ${server.slowTo.join(', ')}`,
+    ]
+      .filter(Boolean)
+      .join('; ')
     const others = peers.map(({ id }) => id)
     this.cutRow.show(server.id, { others, faultyPeers: server.cutTo, act: this.act })
     this.delayRow.show(server.id, { others, faultyPeers: server.slowTo, act: this.act })
@@ -118,9 +124,29 @@ export class ServerCard {
 
   private showMembership(membership: MembershipState | null): void {
     this.membershipLabel.textContent = membership && MEMBERSHIP_LABELS[membership]
-    this.membershipLabel.hidden = membership === null
+    this.membershipLabel.hidden = membership === null || membership === 'member'
     this.membershipLabel.dataset.standing = membership ?? ''
   }
+}
+
+/** It closes after an action, but stays open while links are toggled. */
+function createMenu(
+  id: number,
+  actions: HTMLElement,
+  ...rest: HTMLElement[]
+): HTMLElement {
+  const summary = h('summary', { 'aria-label': `More for server ${id}` }, 'More')
+  const menu = h('details', { class: 'faults' }, summary, h('div', {}, actions, ...rest))
+  const close = () => {
+    menu.open = false
+    summary.focus()
+  }
+  actions.addEventListener('click', close)
+  menu.addEventListener('keydown', ({ key }) => key === 'Escape' && close())
+  document.addEventListener('click', ({ target }) => {
+    if (!menu.contains(target as Node)) menu.open = false
+  })
+  return menu
 }
 
 interface LinkRowState {
