@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { sourcePageFor } from '../../docs/.vitepress/source-pages.ts'
 import { ROOT } from '../../tools/src/cli/root.ts'
@@ -6,7 +6,10 @@ import { readChapterPassages } from '../../tools/src/diff/chapter.ts'
 import { compareParts } from '../../tools/src/diff/compare.ts'
 import { readChangeNote } from '../../tools/src/diff/note.ts'
 import { linkOnPage, renderDiffPage } from '../../tools/src/diff/page.ts'
-import type { PartDiff } from './pages.ts'
+import { chapterDiff, type PartDiff } from './pages.ts'
+
+const SITE_FONT =
+  'docs/node_modules/vitepress/dist/client/theme-default/fonts/inter-roman-latin.woff2'
 
 /** Writes the page of `npm run diff`, with its links pointing at the site's chapters. */
 export function writeDiff({ from, to }: PartDiff, outDir: string): void {
@@ -17,8 +20,34 @@ export function writeDiff({ from, to }: PartDiff, outDir: string): void {
     ...passage,
     href: siteUrl(passage.href),
   }))
-  const html = renderDiffPage(comparison, note ? [note] : [], passages)
+  const html = renderDiffPage(comparison, note ? [note] : [], passages, {
+    home: { text: 'Raft in TypeScript', href: '../../' },
+    links: linksFrom(Number(to.slice('part'.length))),
+    style: siteStyle(),
+  })
   writeFileSync(join(outDir, 'index.html'), html)
+}
+
+/** The chapter, and the diffs before and after this one. */
+function linksFrom(part: number): { text: string; href: string }[] {
+  const diffLink = (other: number, text: string) => {
+    const diff = chapterDiff(`part${other}.md`)
+    const exists = diff && existsSync(join(ROOT, 'docs', `${diff.to}.md`))
+    return exists ? [{ text, href: `../../${diff.path}/index.html` }] : []
+  }
+  return [
+    { text: `Read part ${part}`, href: `../../part${part}.html` },
+    ...diffLink(part - 1, '← Previous diff'),
+    ...diffLink(part + 1, 'Next diff →'),
+  ]
+}
+
+/** The font is embedded, because the site's copy has a name that changes. */
+function siteStyle(): string {
+  const font = readFileSync(join(ROOT, SITE_FONT)).toString('base64')
+  const source = `url(data:font/woff2;base64,${font})`
+  const fontFace = `@font-face { font-family: Inter; font-weight: 100 900; src: ${source} }`
+  return fontFace + readFileSync(new URL('diff.css', import.meta.url), 'utf8')
 }
 
 /** The site's page for a file in the repository, relative to a diff. */

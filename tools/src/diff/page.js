@@ -4,6 +4,13 @@ const steps = document.querySelector('.steps')
 const count = steps.querySelector('output')
 let current = null
 
+// On the site, follow its theme switch.
+if (document.querySelector('nav.site')) {
+  const theme = localStorage.getItem('vitepress-theme-appearance')
+  if (theme === 'light' || theme === 'dark')
+    document.documentElement.style.colorScheme = theme
+}
+
 /** A file's changes count only while it is expanded. */
 function visibleChanges() {
   return all.filter((change) => !change.closest('details:not([open])'))

@@ -13,11 +13,24 @@ import { highlight, highlightLines } from './highlight.ts'
 import { splitLesson } from './lesson.ts'
 import type { ChangeNote } from './note.ts'
 
+interface Link {
+  readonly text: string
+  readonly href: string
+}
+
+/** What the page needs in order to be part of the site. */
+interface SiteFrame {
+  readonly home: Link
+  readonly links: readonly Link[]
+  readonly style: string
+}
+
 /** Renders a comparison as a self-contained HTML page. */
 export function renderDiffPage(
   comparison: PartComparison,
   notes: readonly ChangeNote[],
   passages: readonly ChapterPassage[] = [],
+  site?: SiteFrame,
 ): string {
   const { from, to } = comparison
   const [lesson, rest] = splitLesson(comparison)
@@ -32,7 +45,8 @@ export function renderDiffPage(
       summary: summarizeComparison(rest),
     },
     summary: summarizeComparison(comparison),
-    style: readAsset('style.css') + readAsset('highlight.css'),
+    style: readAsset('style.css') + readAsset('highlight.css') + (site?.style ?? ''),
+    site,
     script: PAGE_SCRIPT,
     scriptHash: createHash('sha256').update(PAGE_SCRIPT).digest('base64'),
   })
