@@ -131,19 +131,19 @@ test('time advances at the chosen speed, and long frames are capped', async () =
 
 test('a frame with a negative duration changes nothing', async () => {
   const playback = new Playback(FIVE_SERVERS)
-  await playback.load(FIVE_SERVERS, [0])
   playback.play()
   await playback.tick(-5)
   expect(playback.time).toBe(0)
   expect(playback.isPlaying).toBe(true)
 })
 
-test('playback pauses at captions', async () => {
+test('playback hurries to a distant caption, and pauses there', async () => {
   const playback = new Playback(FIVE_SERVERS)
-  await playback.load(FIVE_SERVERS, [0, 4, 100])
-  playback.play()
-  await playback.tick(50)
-  expect(playback.time).toBe(4)
+  playback.playUntil(400, 150)
+  await playback.tick(100)
+  expect(playback.isPlaying).toBe(true)
+  await playback.tick(100)
+  expect(playback.time).toBe(400)
   expect(playback.isPlaying).toBe(false)
 })
 

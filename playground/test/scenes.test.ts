@@ -66,6 +66,7 @@ test('restarting a part 2 server violates an invariant', async () => {
 
 test('figure 8: an uncommitted entry on a majority is overwritten', async () => {
   const { playback, at } = openScene('figure-8')
+  expect(await at(590)).toEqual(['L1 a/1*', ...Array(4).fill('F1 a/1*')])
   expect((await at(849)).slice(0, 2)).toEqual(['L2 a/1 b/2', 'F2 a/1* b/2'])
   expect((await at(1059))[4]).toBe('L3 a/1* c/3')
   expect((await at(1390)).slice(0, 4)).toEqual([
@@ -92,12 +93,11 @@ test('figure 8: an entry of the leader’s own term commits those before it', as
   expect(playback.simulation.violation).toBeNull()
 })
 
-test('scene IDs are unique, and captions are in order starting at 0', async () => {
+test('scene IDs are unique, and captions are in order', async () => {
   expect(new Set(SCENES.map(({ id }) => id)).size).toBe(SCENES.length)
   for (const { captions } of SCENES) {
     const times = captions.map(({ at }) => at)
     expect(times).toEqual(times.toSorted((a, b) => a - b))
-    expect(times[0]).toBe(0)
   }
 })
 

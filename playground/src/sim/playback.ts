@@ -17,6 +17,7 @@ const DEFAULT_SPEED_INDEX = SPEEDS.indexOf(100)
 
 /** How long to wait for a violation, in simulated time. */
 const VIOLATION_WAIT_MS = 30_000
+const LEADER_WAIT_MS = 5_000
 
 /** Caps a frame's length, so that a hidden tab doesn't catch up all at once. */
 const MAX_FRAME_MS = 100
@@ -40,8 +41,8 @@ export class Playback {
   private recordedActions: Action[]
   /** How many recorded actions have been performed. */
   private performedCount = 0
-  /** Playback pauses at these times, so that captions can be read. */
-  private pauseTimes: readonly number[] = []
+  /** Set by `playUntil`: where playback will pause, and how fast it gets there. */
+  private destination: { readonly time: number; readonly speed: number } | null = null
 
   /** The recording's part must already be loaded with `fetchPart`. */
   constructor(recording: Recording, modifiedPart: Part | RemotePart | null = null) {
@@ -56,21 +57,27 @@ export class Playback {
 
   /** Runs a modified part by itself, without the original beside it. */
   async loadAlone(recording: Recording, part: Part): Promise<void> {
-    this.soloPart = part
-    await this.load(recording)
+    await this.open(recording, part, null)
   }
 
   /** Switches to another recording, optionally with a modified part beside it. */
   async load(
     recording: Recording,
-    pauseTimes: readonly number[] = [],
     modifiedPart: Part | RemotePart | null = null,
   ): Promise<void> {
+    await this.open(recording, null, modifiedPart)
+  }
+
+  private async open(
+    recording: Recording,
+    soloPart: Part | null,
+    modifiedPart: Part | RemotePart | null,
+  ): Promise<void> {
     await fetchPart(recording.part)
-    this.isPlaying = false
+    this.pause()
     this.recordedActions = sortByTime(recording.actions)
-    this.pauseTimes = pauseTimes
     this.furthestTime = 0
+    this.soloPart = soloPart
     this.modifiedPart = modifiedPart
     this.restart(recording)
     await this.goTo(0)
@@ -110,8 +117,16 @@ export class Playback {
     this.isPlaying = !this.simulation.isOver
   }
 
+  /** Plays up to `time`, sped up if that would take longer than `maxRealMs`. */
+  playUntil(time: number, maxRealMs: number): void {
+    const speed = Math.max(this.speed, (1000 * (time - this.time)) / maxRealMs)
+    this.destination = { time, speed }
+    this.play()
+  }
+
   pause(): void {
     this.isPlaying = false
+    this.destination = null
   }
 
   /** Advances by one animation frame. */
@@ -119,12 +134,12 @@ export class Playback {
     if (!this.isPlaying) return
     // The first frame's timestamp can predate the call that requested it.
     const frameMs = Math.min(Math.max(realMs, 0), MAX_FRAME_MS)
-    const end = this.time + (frameMs * this.speed) / 1000
-    const pauseAt = this.pauseTimes.find((at) => at > this.time && at <= end)
+    const { time: pauseAt = Infinity, speed = this.speed } = this.destination ?? {}
+    const end = Math.min(this.time + (frameMs * speed) / 1000, pauseAt)
     const wasPassing = this.subject.violation === null
-    await this.advanceTo(pauseAt ?? end, true)
+    await this.advanceTo(end, true)
     const justFailed = wasPassing && this.subject.violation !== null
-    if (pauseAt !== undefined || justFailed || this.simulation.isOver) this.pause()
+    if (end === pauseAt || justFailed || this.simulation.isOver) this.pause()
   }
 
   /** Runs to the violation or the time limit. If the violation is past, returns to it. */
@@ -133,6 +148,13 @@ export class Playback {
     const { violation, now } = this.subject
     if (violation) await this.goTo(now)
     else await this.advanceTo(Math.min(now + VIOLATION_WAIT_MS, MAX_TIME_MS), true)
+  }
+
+  /** Runs until there is a leader, if that happens soon. */
+  async runToLeader(): Promise<void> {
+    const end = this.time + LEADER_WAIT_MS
+    for (let time = this.time; time < end && this.simulation.leader === null; time += 50)
+      await this.advanceTo(time)
   }
 
   /** Advances to the next event. */
@@ -177,7 +199,6 @@ export class Playback {
 
   discardFutureActions(): void {
     this.recordedActions.length = this.performedCount
-    this.pauseTimes = []
     this.furthestTime = this.time
   }
 

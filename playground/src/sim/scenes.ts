@@ -1,28 +1,9 @@
 import type { Action, Recording } from './action.ts'
-
-/** A captioned run that a chapter links to. */
-export interface Scene {
-  readonly id: string
-  readonly title: string
-  readonly recording: Recording
-  /** Playback pauses at each caption. Times are in simulated ms. */
-  readonly captions: readonly { readonly at: number; readonly text: string }[]
-}
-
-const timeout = (at: number, server: number): Action => ({ do: 'timeout', at, server })
-const crash = (at: number, server: number): Action => ({ do: 'crash', at, server })
-const restart = (at: number, server: number): Action => ({ do: 'restart', at, server })
+import { crash, cutLinks, healLinks, restart, type Scene, timeout } from './scene.ts'
+import { SERVICE_SCENES } from './service-scenes.ts'
 
 function submit(at: number, server: number, command: string): Action {
   return { do: 'submit', at, server, command }
-}
-
-function cutLinks(at: number, server: number, others: readonly number[]): Action[] {
-  return others.map((other) => ({ do: 'cut', at, server, other }))
-}
-
-function healLinks(at: number, server: number, others: readonly number[]): Action[] {
-  return others.map((other) => ({ do: 'mend', at, server, other }))
 }
 
 /** What opens without a link: a cluster that has a leader to crash and logs to compare. */
@@ -45,7 +26,7 @@ const FIRST_ELECTION: Scene = {
       at: 0,
       text:
         'Five servers start as followers in term 0. The ring around each is its ' +
-        'election timer, and every timeout is different. Press Play.',
+        'election timer, and every timeout is different.',
     },
     {
       at: 317.4,
@@ -69,7 +50,7 @@ const FIRST_ELECTION: Scene = {
       at: 700,
       text:
         'Each heartbeat resets the timers before they expire. This continues until ' +
-        'the leader fails. Try it: disconnect the leader.',
+        'the leader fails. To see that, take over and disconnect it.',
     },
   ],
 }
@@ -171,27 +152,27 @@ const FIGURE_8_START: readonly Action[] = [
 
 const FIGURE_8_CAPTIONS = [
   {
-    at: 0,
+    at: 590,
     text:
       'Figure 8 of the paper shows why a leader never commits entries from earlier ' +
-      'terms by counting replicas. First, entry a is committed everywhere.',
+      'terms by counting replicas. To begin with, entry a is committed everywhere.',
   },
   {
     at: 849,
     text:
-      '(a) Server 0 leads term 2 and has replicated entry b only to server 1. Now ' +
-      'it crashes.',
+      '(a) Server 0 now leads term 2. It appends b, but only its link to server 1 ' +
+      'works, so two of the five servers have b.',
   },
   {
     at: 1059,
     text:
-      '(b) Server 4 won term 3 with votes from 2, 3 and itself. It appended c at ' +
-      'the same index as b. Now it crashes too, before replicating c.',
+      '(b) Server 0 crashes. Server 4 wins term 3 with votes from 2, 3 and itself, and ' +
+      'appends c at the same index as b. It is cut off before it can replicate c.',
   },
   {
     at: 1390,
     text:
-      '(c) Server 0 is back and leads term 4. It replicated b to server 2, so a ' +
+      '(c) Server 4 crashes, and server 0 returns to lead term 4. It replicates b to server 2, so a ' +
       'majority (0, 1 and 2) has b. Even so, b isn’t committed, because it is from ' +
       'term 2.',
   },
@@ -219,15 +200,15 @@ const FIGURE_8: Scene = {
     {
       at: 1690,
       text:
-        '(d) Server 0 crashed, and server 4 won term 5 because its last entry, c, ' +
-        'has a higher term than b. Now c overwrites b everywhere, even though a ' +
+        '(d) Server 0 crashes, and server 4 wins term 5 because its last entry, c, ' +
+        'has a higher term than b. Now c overwrites b on servers 1 and 2, even though a ' +
         'majority had b. If b had been committed, this would violate an invariant.',
     },
     {
       at: 1900,
       text:
-        'By committing e, an entry from its own term, server 4 also commits c. For ' +
-        'the other ending, see “Figure 8: an entry from the current term”.',
+        'By committing e, an entry from its own term, server 4 also commits c. The ' +
+        'next scene has the other ending.',
     },
   ],
 }
@@ -282,12 +263,12 @@ const CRASH_LOSES_STATE: Scene = {
     },
     {
       at: 399,
-      text: 'Server 1 voted for server 0 in term 1, then crashed. Now it restarts.',
+      text: 'Server 1 voted for server 0 in term 1, and then crashed.',
     },
     {
       at: 400,
       text:
-        'Server 1 has forgotten term 1 and its vote, so it could vote a second ' +
+        'Server 1 restarts. It has forgotten term 1 and its vote, so it could vote a second ' +
         'time. That violates an invariant. Part 3 persists the term, the vote and ' +
         'the log.',
     },
@@ -337,7 +318,7 @@ const DELAYED_RESPONSE: Scene = {
       at: 2500,
       text:
         'Both responses arrive, and they agree: the append was applied once, as ' +
-        'version 4 (entry 4). Read x, and you’ll get "ab".',
+        'version 4 (entry 4). Take over and read x, and you’ll get "ab".',
     },
   ],
 }
@@ -350,6 +331,7 @@ export const SCENES: readonly Scene[] = [
   FIGURE_8,
   FIGURE_8_SAFE,
   DELAYED_RESPONSE,
+  ...SERVICE_SCENES,
 ]
 
 export function findScene(id: string): Scene | null {

@@ -30,5 +30,5 @@ export class Headline {
 function isNotable({ event, role, was }: PlayEvent): boolean {
   if (event === 'role') return role !== 'Follower' || was === 'Leader'
   if (event === 'commit') return role === 'Leader'
-  return event === 'fault' || event === 'submit' || event === 'truncate'
+  return ['fault', 'submit', 'truncate', 'snapshot'].includes(event)
 }

@@ -121,6 +121,7 @@ const circle = (r: number) =>
 
 // Each kind of message has its own shape, so that color is never the only cue.
 const VOTE_REQUEST = { classes: 'vote request', path: DIAMOND, sign: '?' }
+const PRE_VOTE_REQUEST = { ...VOTE_REQUEST, sign: 'P' }
 const VOTE = { classes: 'vote reply', path: DIAMOND, sign: '✓' }
 const DENIAL = { ...VOTE, sign: '✗' }
 const HEARTBEAT = { classes: 'append request', path: circle(6), sign: '' }
@@ -128,6 +129,7 @@ const ENTRIES = { classes: 'append request', path: circle(11), sign: '2' }
 const SUCCESS = { classes: 'append reply', path: circle(6), sign: '' }
 const REJECTION = { classes: 'append reply', path: circle(10), sign: '✗' }
 const OTHER = { classes: 'other request', path: SQUARE, sign: '' }
+const SNAPSHOT = { ...OTHER, sign: 'S' }
 const LOST = { classes: 'lost', path: 'M-7,-7 L7,7 M7,-7 L-7,7', sign: '' }
 
 /** Symbols for a service's outcomes. Anything else is unknown. */
@@ -139,6 +141,7 @@ const OUTCOME_SYMBOLS: ReadonlyMap<unknown, string> = new Map([
 function messageStyle(rpc: Rpc): MessageStyle {
   const { method, kind, args } = rpc
   const family = isClientRpc(rpc) ? 'other' : rpcFamily(method)
+  if (method === 'InstallSnapshot') return { ...SNAPSHOT, classes: `other ${kind}` }
   if (family === 'other') {
     const isResponse = kind === 'reply' && isClientRpc(rpc)
     const sign = isResponse
@@ -147,7 +150,7 @@ function messageStyle(rpc: Rpc): MessageStyle {
     return { ...OTHER, classes: `other ${kind}`, sign }
   }
   if (family === 'vote') {
-    if (kind === 'request') return VOTE_REQUEST
+    if (kind === 'request') return method === 'PreVote' ? PRE_VOTE_REQUEST : VOTE_REQUEST
     return args.voteGranted === true ? VOTE : DENIAL
   }
   if (kind === 'reply') return args.success === true ? SUCCESS : REJECTION
@@ -175,6 +178,7 @@ export function legendItems({ hasLog, lab }: Part): HTMLElement[] {
   const ring = { r: 10, class: 'timer', pathLength: 100, 'stroke-dasharray': '70 100' }
   return [
     item('election timer', svg('circle', ring)),
+    ...(lab.rpcs.PreVote ? [message('pre-vote', PRE_VOTE_REQUEST)] : []),
     message('vote request', VOTE_REQUEST),
     message('vote', VOTE),
     message('denied', DENIAL),
@@ -182,6 +186,7 @@ export function legendItems({ hasLog, lab }: Part): HTMLElement[] {
     ...(hasLog ? [message('entries', ENTRIES)] : []),
     message('reply', SUCCESS),
     message('rejection', REJECTION),
+    ...(lab.rpcs.InstallSnapshot ? [message('snapshot', SNAPSHOT)] : []),
     ...(lab.clients ? [message('client or other RPC', OTHER)] : []),
     message('lost', LOST),
     h('li', { class: 'note' }, 'Click a server, message or link.'),

@@ -41,10 +41,7 @@ export class Shortcuts {
       B: () => act(...healingActions(simulation)),
       L: () => this.actions.loadScene(DIVERGING_LOGS_SCENE),
       F: () => change((playback) => playback.discardFutureActions()),
-      '?': () => {
-        change((playback) => playback.pause())
-        this.actions.showKeys()
-      },
+      '?': this.actions.showKeys,
     }
     handlers[key]()
   }
