@@ -19,11 +19,9 @@ function observe(run: Run) {
       .map((view) => `${view.firstIndex}-${view.lastIndex}/${view.commitIndex}`)
       .join(' '),
     members: views.map(({ members }) => members?.join('')).join(' '),
-    learner: views[0]?.learner,
+    learner: (views[0] as { learner?: number | null }).learner,
     request: [f, outcome ?? 'pending', answer?.value].filter(Boolean).join(' '),
-    inFlight: run.inFlight.flatMap(({ id, lostAt }) =>
-      lostAt === null ? id.message : [],
-    ),
+    inFlight: run.inFlight.map(({ id, lostAt }) => (lostAt ? 'lost ' : '') + id.message),
     events: run.events.map(({ server, msg }) => `${server} ${msg}`).join('\n'),
     violation: run.violation?.invariant ?? null,
   }
@@ -40,6 +38,7 @@ test.each<[string, object[]]>([
       { roles: 'L2 F2 F2', request: 'put done', events: has('"value":"old"') },
       { roles: 'L2 L3 F3' },
       { request: 'put done', logs: '1-1/1 1-2/2 1-2/2' },
+      { request: 'get pending', inFlight: flying('Get') },
       { request: 'get done old', violation: 'Linearizability' },
     ],
   ],
@@ -49,6 +48,7 @@ test.each<[string, object[]]>([
       { roles: 'L2 F2 F2', request: 'put done', events: has('"value":"old"') },
       { roles: 'L2 L3 F3' },
       { request: 'put done', logs: '1-4/4 1-6/6 1-6/6' },
+      { request: 'get pending', inFlight: flying('Get') },
       { roles: 'L2 L3 F3', request: 'get pending', events: has('0 receives Get') },
       { roles: 'F3 L3 F3', request: 'get done new', logs: '1-6/6 1-6/6 1-6/6' },
     ],
@@ -78,7 +78,7 @@ test.each<[string, object[]]>([
     'disruptive-server',
     [
       { roles: 'L1 F1 F1', request: 'put done', logs: '1-3/3 1-3/3 1-1/1' },
-      { roles: 'L1 F1 C3' },
+      { roles: 'L1 F1 C3', inFlight: flying('lost RequestVote') },
       { roles: 'F4 F4 C4' },
       { roles: 'F5 L5 F5', events: lacks(/Leader of term [234]/) },
     ],
@@ -87,7 +87,7 @@ test.each<[string, object[]]>([
     'pre-vote',
     [
       { roles: 'L1 F1 F1', request: 'put done', logs: '1-3/3 1-3/3 1-1/1' },
-      { roles: 'L1 F1 F1', events: has('2 sends PreVote') },
+      { roles: 'L1 F1 F1', inFlight: flying('lost PreVote') },
       { roles: 'L1 F1 F1', inFlight: flying('PreVote') },
       {
         roles: 'L1 F1 F1',

@@ -160,21 +160,21 @@ const FIGURE_8_CAPTIONS = [
   {
     at: 849,
     text:
-      '(a) Server 0 now leads term 2. It appends b, but only its link to server 1 ' +
-      'works, so two of the five servers have b.',
+      'Figure 8(a). Server 0 restarts, which makes it forget what was committed, ' +
+      'and wins term 2. It appends b, but can reach only server 1.',
   },
   {
     at: 1059,
     text:
-      '(b) Server 0 crashes. Server 4 wins term 3 with votes from 2, 3 and itself, and ' +
-      'appends c at the same index as b. It is cut off before it can replicate c.',
+      'Figure 8(b). Server 0 crashes. Server 4 wins term 3 with votes from 2, 3 ' +
+      'and itself, and appends c at the same index as b. Then its links are cut.',
   },
   {
     at: 1390,
     text:
-      '(c) Server 4 crashes, and server 0 returns to lead term 4. It replicates b to server 2, so a ' +
-      'majority (0, 1 and 2) has b. Even so, b isn’t committed, because it is from ' +
-      'term 2.',
+      'Figure 8(c). Server 4 crashes, and server 0 returns to lead term 4. Now a ' +
+      'majority (0, 1 and 2) has b. Even so, server 0 doesn’t commit b, because b ' +
+      'is from term 2.',
   },
 ]
 
@@ -200,15 +200,15 @@ const FIGURE_8: Scene = {
     {
       at: 1690,
       text:
-        '(d) Server 0 crashes, and server 4 wins term 5 because its last entry, c, ' +
-        'has a higher term than b. Now c overwrites b on servers 1 and 2, even though a ' +
-        'majority had b. If b had been committed, this would violate an invariant.',
+        'Figure 8(d). Server 0 crashes, and server 4 wins term 5, because c has a ' +
+        'higher term than b. So c overwrites b. Had b been committed, a committed ' +
+        'entry would now be lost.',
     },
     {
       at: 1900,
       text:
-        'By committing e, an entry from its own term, server 4 also commits c. The ' +
-        'next scene has the other ending.',
+        'Server 4 commits a new entry, e, from its own term, and that commits c ' +
+        'too. The next scene has the other ending.',
     },
   ],
 }
@@ -235,8 +235,8 @@ const FIGURE_8_SAFE: Scene = {
     {
       at: 1499,
       text:
-        '(e) This time server 0 appends d in its own term, 4, and a majority stores ' +
-        'it. That commits d, and b along with it.',
+        'Figure 8(e). This time server 0 appends d in its own term, 4, and a ' +
+        'majority stores it. That commits d, and b along with it.',
     },
     {
       at: 1600,

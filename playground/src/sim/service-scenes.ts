@@ -34,6 +34,12 @@ const DEPOSED_LEADER_CAPTIONS = [
       'The client sets x to "new". Servers 1 and 2 are a majority, so the put is done. ' +
       'Server 0 still has "old".',
   },
+  {
+    at: 1915,
+    text:
+      'Now a read of x goes to server 0, as it might from any client that hasn’t heard ' +
+      'of the new leader. It’s the square marked G, for get.',
+  },
 ]
 
 const STALE_READ: Scene = {
@@ -57,8 +63,8 @@ const STALE_READ: Scene = {
     {
       at: 1946.5,
       text:
-        'A read reaches server 0, which returns "old" although the put of "new" has ' +
-        'completed. That is a stale read, and it violates linearizability.',
+        'Server 0 returns "old", although the put of "new" was done before the read ' +
+        'began. That is a stale read, and it violates linearizability.',
     },
   ],
 }
@@ -83,8 +89,8 @@ const READ_WAITS: Scene = {
     {
       at: 2390,
       text:
-        'A read reaches server 0. Its heartbeats get no replies, so it can’t confirm ' +
-        'that it still leads. The read waits.',
+        'Server 0 has the read, but its heartbeats get no replies, so it can’t ' +
+        'confirm that it still leads. The get stays pending.',
     },
     {
       at: 2750,
@@ -104,13 +110,13 @@ const SNAPSHOT: Scene = {
     seed: 1,
     actions: [
       timeout(100, 0),
-      put(300, '1'),
+      put(300, 'a'),
       crash(700, 2),
-      put(800, '2'),
-      put(1000, '3'),
-      put(1200, '4'),
+      put(800, 'b'),
+      put(1000, 'c'),
+      put(1200, 'd'),
       restart(2000, 2),
-      put(2400, '5'),
+      put(2400, 'e'),
     ],
   },
   captions: [
@@ -127,8 +133,8 @@ const SNAPSHOT: Scene = {
     {
       at: 1500,
       text:
-        'After entry 6, servers 0 and 1 each save their state as a snapshot, and delete ' +
-        'their old entries. Entry 4 is now in nobody’s log.',
+        'Servers 0 and 1 each save their state after entry 6 as a snapshot, and ' +
+        'delete entries 1 to 5. Entry 4 is now in nobody’s log.',
     },
     {
       at: 2150,
@@ -169,7 +175,7 @@ const JOIN: Scene = {
       at: 890,
       text:
         'An operator asks to add server 3. Its log is empty, so it couldn’t help to ' +
-        'commit anything yet. The leader doesn’t make it a member.',
+        'commit anything, and the leader doesn’t make it a member yet.',
     },
     {
       at: 980,
@@ -181,7 +187,8 @@ const JOIN: Scene = {
       at: 1010,
       text:
         'Server 3 has caught up, so the leader appends entry 4, which adds it. The ' +
-        'leader uses the new list at once: a quorum is now three of four.',
+        'entry is still on its way to the others, but the leader already needs ' +
+        'three of four to commit.',
     },
     {
       at: 1190,
@@ -211,10 +218,10 @@ const DISRUPTION: Scene = {
   captions: [
     SERVER_LEFT_CAPTION,
     {
-      at: 1990,
+      at: 1510,
       text:
-        'Server 2 hears no leader, so it starts one election after another. It wins ' +
-        'none, but each raises its term.',
+        'Server 2 hears no leader, so it starts one election after another. Its ' +
+        'requests are lost (the red crosses), but each election raises its term.',
     },
     {
       at: 2200,
@@ -225,8 +232,8 @@ const DISRUPTION: Scene = {
     {
       at: 2750,
       text:
-        'Server 1 wins term 5. For half a second, the cluster could serve no client, ' +
-        'although a majority was healthy all along.',
+        'After another timeout, server 1 wins term 5. Until then the cluster could ' +
+        'serve no client, although a majority was healthy all along.',
     },
   ],
 }
@@ -238,10 +245,11 @@ const PRE_VOTE: Scene = {
   captions: [
     SERVER_LEFT_CAPTION,
     {
-      at: 1990,
+      at: 1430,
       text:
-        'In part 7, a server that times out first asks whether it could win: a ' +
-        'pre-vote. Nobody answers server 2, so its term stays at 1.',
+        'In part 7, a server asks for a pre-vote before it raises its term: could ' +
+        'it win? Server 2’s requests are lost (the red crosses), so it stays in ' +
+        'term 1.',
     },
     {
       at: 2020,

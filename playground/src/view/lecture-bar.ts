@@ -56,7 +56,7 @@ export class LectureBar {
     this.nextScene = following?.id
     setText(this.caption, scene.captions[step]?.text ?? '')
     setText(this.counter, `${step + 1} of ${scene.captions.length}`)
-    setText(this.nextButton, following ? 'Next scene' : 'Next')
+    setText(this.nextButton, following ? 'Next scene' : isAtEnd ? 'The end' : 'Next')
     this.nextButton.title = following?.title ?? 'Next caption (→)'
     // Unlike `disabled`, this lets a button keep the focus, and so the arrow keys work.
     this.backButton.ariaDisabled = String(step === 0)
