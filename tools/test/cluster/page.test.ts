@@ -153,7 +153,7 @@ pageTest(
     await expect
       .poll(() => card(page, secondLeader).textContent(), LONG_WAIT)
       .toContain('is down')
-    const offered = card(page, secondLeader).locator('.do button:enabled')
+    const offered = card(page, secondLeader).locator('.do > button:enabled')
     expect(await offered.allTextContents()).toEqual(['Restart', 'Remove'])
     const thirdLeader = await waitForLeader(page, secondLeader)
     expect(
