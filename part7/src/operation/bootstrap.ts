@@ -191,17 +191,10 @@ export class Bootstrap implements ClusterIdentity {
     const flag = join.length > 0 ? '--join' : members.length > 0 ? '--cluster' : null
     const rejection = stored.rejection(isEmpty)
     const { directory } = stored
-    const decision = decide({
-      ...{ id, directory, isEmpty, cluster, isStarted, rejection },
-      ...{
-        flag,
-        isJoining: this.awaited !== null,
-        hasLeader,
-        peers,
-        failures,
-        hasWaited,
-      },
-    })
+    const isJoining = this.awaited !== null
+    const onDisk = { id, directory, isEmpty, cluster, isStarted, rejection }
+    const heard = { isJoining, hasLeader, peers, failures, hasWaited }
+    const decision = decide({ ...onDisk, flag, ...heard })
     this.decision = decision
     if (decision.state === 'stop') {
       // A supervisor will restart us, perhaps at a time when nobody is there to ask.
@@ -222,12 +215,12 @@ export class Bootstrap implements ClusterIdentity {
   }
 
   private explainDelay(peers: readonly Peer[], failures: readonly Failure[]): void {
+    if (this.hasLeader) return
     const leaderless = peers.filter(({ leader }) => leader === null)
     const reasons = [
       ...leaderless.map(({ address }) => `${address} knows no leader`),
       ...failures.map(({ reason }) => reason),
     ]
-    if (this.hasLeader) return
     for (const reason of reasons) this.warnings.say(`waiting for a leader: ${reason}`)
   }
 
@@ -253,12 +246,8 @@ export class Bootstrap implements ClusterIdentity {
       if (this.cluster && cluster && cluster !== this.cluster)
         this.onOtherCluster(cluster)
       // A former member's address may belong to another cluster by now.
-      if (
-        !flagged.includes(address) &&
-        cluster &&
-        cluster !== (this.cluster ?? this.awaited)
-      )
-        return
+      const isForeign = cluster && cluster !== (this.cluster ?? this.awaited)
+      if (isForeign && !flagged.includes(address)) return
       const listedId = known.find(({ http }) => http === address)?.id
       const listsOurAddress = members.map(formatMember).includes(formatMember(own))
       peers.push({ ...reply.result, address, listedId, listsOurAddress })

@@ -91,7 +91,7 @@ export function decide(facts: Facts): Decision {
   }
   if (!isEmpty || (cluster && facts.hasLeader)) return { row: 11, state: 'resume' }
 
-  if (cluster && !isLed && facts.peers)
+  if (cluster && !isLed && !isJoining && facts.peers)
     return { row: 12, state: 'wait', why: emptyLog(facts) }
   if (contact) return { row: 13, state: 'join', contact, asks: false }
   if (flag !== '--cluster' || cluster || isJoining)
