@@ -35,7 +35,7 @@ const DEPOSED_LEADER_CAPTIONS = [
       'Server 0 still has "old".',
   },
   {
-    at: 1915,
+    at: 1922,
     text:
       'Now a read of x goes to server 0, as it might from any client that hasn’t heard ' +
       'of the new leader. It’s the square marked G, for get.',
@@ -133,8 +133,8 @@ const SNAPSHOT: Scene = {
     {
       at: 1500,
       text:
-        'Servers 0 and 1 each save their state after entry 6 as a snapshot, and ' +
-        'delete entries 1 to 5. Entry 4 is now in nobody’s log.',
+        'Servers 0 and 1 each save a snapshot that covers entries 1 to 6, and ' +
+        'delete all but the last of those. Entry 4 is now in nobody’s log.',
     },
     {
       at: 2150,
@@ -247,9 +247,9 @@ const PRE_VOTE: Scene = {
     {
       at: 1430,
       text:
-        'In part 7, a server asks for a pre-vote before it raises its term: could ' +
-        'it win? Server 2’s requests are lost (the red crosses), so it stays in ' +
-        'term 1.',
+        'Without pre-vote, server 2 would now raise its term again and again. With ' +
+        'it, it first asks whether it could win. Its requests are lost, so it stays ' +
+        'in term 1.',
     },
     {
       at: 2020,

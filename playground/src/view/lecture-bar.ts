@@ -35,6 +35,7 @@ export class LectureBar {
     this.takeOverButton = button('Take over', takeOver, {
       title: 'Control this cluster yourself, from this moment on',
     })
+    const invitation = h('span', { class: 'note' }, 'Want to try it yourself?')
     const steps = h(
       'div',
       { class: 'row' },
@@ -44,7 +45,12 @@ export class LectureBar {
     )
     this.element.append(
       this.caption,
-      h('div', { class: 'steer' }, steps, this.takeOverButton),
+      h(
+        'div',
+        { class: 'steer' },
+        steps,
+        h('div', { class: 'row' }, invitation, this.takeOverButton),
+      ),
     )
   }
 

@@ -188,7 +188,7 @@ export function legendItems({ hasLog, lab }: Part): HTMLElement[] {
     message('rejection', REJECTION),
     ...(lab.rpcs.InstallSnapshot ? [message('snapshot', SNAPSHOT)] : []),
     ...(lab.clients ? [message('client or other RPC', OTHER)] : []),
-    message('lost', LOST),
+    message('lost or cut', LOST),
     h('li', { class: 'note' }, 'Click a server, message or link.'),
   ]
 }
