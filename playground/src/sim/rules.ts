@@ -73,6 +73,10 @@ const RULE_ANCHORS: Readonly<Record<RuleName, CodeAnchor | null>> = {
   hearSnapshot: { symbol: 'installSnapshot', line: 'this.hearLeader(' },
   answerSnapshot: { symbol: 'installSnapshot', line: 'received: this.snapshots' },
   hearReceived: { symbol: 'onSnapshotReply', line: 'this.snapshots.noteReceived(' },
+  askReadIndex: { symbol: 'readIndex', line: 'leader?.readIndex(' },
+  hearReadIndex: { symbol: 'onReadIndex', line: 'this.readIndex(' },
+  answerReadIndex: { symbol: 'onReadIndex', line: 'onReply({ index })' },
+  haveReadIndex: { symbol: 'readIndex', line: 'onIndex(index)' },
   refuseCommand: { symbol: 'submit', line: 'return null' },
   ask: null,
   request: {

@@ -182,6 +182,7 @@ test.each([2, 3, 4, 5, 6, 7])(
     const sitePages = [
       ...readdirSync(join(ROOT, 'docs')).map((file) => file.replace(/\.md$/, '')),
       ...sourcePages().map(({ slug }) => `source/${slug}`),
+      ...[2, 3, 4, 5, 6, 7].map((part) => `diffs/part${part}/index`),
     ].map((name) => `../../${name}.html`)
     const links = [...html.matchAll(/<a href="(?!https:)([^"#]*)#?([^"]*)"/g)]
     const broken = links.filter(([, page, id]) =>
