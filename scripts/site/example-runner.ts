@@ -181,6 +181,10 @@ export class ExampleRunner {
     const files = changes.map(({ file }) => join(this.scratch.folder, file))
     await this.tests?.invalidate(files)
     if (files.some((file) => file.endsWith('.test.ts'))) this.testNames = null
+    // Vitest looks for test files only once.
+    if (!changes.some(({ isNew }) => isNew)) return
+    await this.close()
+    this.tests = null
   }
 }
 

@@ -34,6 +34,7 @@ export interface ProgramInvocation {
 export class ScratchRepo {
   readonly folder = mkdtempSync(join(tmpdir(), 'raft docs '))
   private readonly originals = new Map<string, string>()
+  private readonly newFiles = new Set<string>()
   private readonly topLevelNames: ReadonlySet<string>
   /** The scripts in package.json. */
   private readonly scripts: Scripts
@@ -73,6 +74,7 @@ export class ScratchRepo {
   }
 
   write(file: string, lines: readonly string[]): void {
+    this.newFiles.add(file)
     writeFileSync(join(this.folder, file), `${lines.join('\n')}\n`)
   }
 
@@ -83,8 +85,10 @@ export class ScratchRepo {
     this.originals.clear()
   }
 
-  /** Removes the top-level files and folders that commands have created. */
+  /** Removes the files from `write`, and whatever commands created at the top level. */
   clean(): void {
+    for (const file of this.newFiles) rmSync(join(this.folder, file), { force: true })
+    this.newFiles.clear()
     for (const name of readdirSync(this.folder)) {
       if (!this.topLevelNames.has(name))
         rmSync(join(this.folder, name), { recursive: true })

@@ -15,22 +15,24 @@ let runCount = 0
 
 const { open } = PartTests
 PartTests.open = async (root, part) => {
-  const existing = openParts.get(part)
+  // The folder of a puzzle or an exercise may be replaced by another before the next run.
+  if (!/^part\d+$/.test(part)) return open(root, part)
+  // Stay out of node_modules, which links to caches that other processes are writing.
+  const files = ['src', 'test'].flatMap((name) => {
+    const folder = join(root, part, name)
+    return listFilesRecursively(folder).map((file) => join(folder, file))
+  })
+  // Vitest looks for test files only once, so a new file needs a new instance.
+  const key = files.join()
+  const existing = openParts.get(key)
   if (existing) {
-    // Any source may have changed since the last run. Stay out of node_modules, which
-    // links to caches that other processes are writing.
-    const files = ['src', 'test'].flatMap((name) => {
-      const folder = join(root, part, name)
-      return listFilesRecursively(folder).map((file) => join(folder, file))
-    })
+    // Any source may have changed since the last run.
     await existing.invalidate(files)
     return existing
   }
   const tests = await open(root, part)
-  // The folder of a puzzle or an exercise may be replaced by another before the next run.
-  if (!/^part\d+$/.test(part)) return tests
   tests.close = async () => {}
-  openParts.set(part, tests)
+  openParts.set(key, tests)
   return tests
 }
 
