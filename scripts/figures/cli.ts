@@ -2,7 +2,7 @@
  * `npm run figures` draws the chapters' figures into docs/public/figures/*.svg.
  *
  * Each SVG is self-contained and works on both light and dark pages. Coordinates are in
- * SVG units, and every figure is 720 wide.
+ * SVG units.
  */
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -10,8 +10,10 @@ import { ARCHITECTURE_FIGURES } from './architecture.ts'
 import { BENCHMARK_FIGURES } from './benchmarks.ts'
 import { CLIENT_FIGURES } from './clients.ts'
 import { ELECTION_FIGURES } from './elections.ts'
+import { LEADERSHIP_FIGURES } from './leadership.ts'
 import { MEMBERSHIP_FIGURES } from './membership.ts'
 import { PERSISTENCE_FIGURES } from './persistence.ts'
+import { PROBLEM_FIGURES } from './problems/figures.ts'
 import { renderFigure } from './render.ts'
 import { REPLICATION_FIGURES } from './replication.ts'
 
@@ -21,6 +23,8 @@ const FIGURES = [
   ...PERSISTENCE_FIGURES,
   ...CLIENT_FIGURES,
   ...MEMBERSHIP_FIGURES,
+  ...LEADERSHIP_FIGURES,
+  ...PROBLEM_FIGURES.values(),
   ...ARCHITECTURE_FIGURES,
   ...BENCHMARK_FIGURES,
 ]

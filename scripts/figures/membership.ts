@@ -1,6 +1,6 @@
-/** Figures on membership changes and disruptive servers. */
+/** Figures on membership changes. */
 import type { Figure } from './render.ts'
-import { circle, label, logCells, path, straightArrow, tile } from './shapes.ts'
+import { box, circle, label, logCells, path, straightArrow, tile } from './shapes.ts'
 
 export const MEMBERSHIP_FIGURES: readonly Figure[] = [
   {
@@ -16,11 +16,16 @@ export const MEMBERSHIP_FIGURES: readonly Figure[] = [
     draw: concurrentChangesBug,
   },
   {
-    name: 'pre-vote',
-    height: 400,
-    title:
-      'An isolated server deposes the leader on its return, unless it uses pre-vote',
-    draw: () => [...rejoin(0, false), ...rejoin(196, true)],
+    name: 'catch-up',
+    height: 220,
+    title: 'Catch-up rounds shrink until one takes less than an election timeout',
+    draw: catchUpRounds,
+  },
+  {
+    name: 'removed-leader',
+    height: 232,
+    title: 'A leader that is removing itself may be the only server that can win',
+    draw: removedLeader,
   },
   {
     name: 'joint-consensus',
@@ -126,47 +131,78 @@ function concurrentChangesBug(): string[] {
   return out
 }
 
-/** One panel: a server times out three times while isolated, and then reconnects. */
-function rejoin(top: number, hasPreVote: boolean): string[] {
-  const [leaderY, serverY] = [top + 46, top + 122]
-  const span = (x: number, y: number, width: number, role: string, text: string) =>
-    tile(x, y, width, 32, role, text)
-  const timeouts = [2, 3, 4].map((term, i) =>
-    hasPreVote
-      ? label(222 + i * 92, serverY - 8, 'pre-vote fails', 'small')
-      : span(176 + i * 92, serverY, term < 4 ? 92 : 336, 'candidate', `term ${term}`) +
-        label(222 + i * 92, serverY - 8, 'election fails', 'small'),
-  )
+/** The rounds in the chapter's run, to scale. */
+function catchUpRounds(): string[] {
+  const at = (ms: number) => 140 + ms * 0.21
+  const rounds = [
+    ['entries 1–22', 1_688, 'clients write 23–50'],
+    ['entries 23–50', 401, 'clients write 51–56'],
+    ['entries 51–56', 100, 'short enough: the leader appends the new configuration'],
+  ] as const
   return [
+    ...rounds.flatMap(([entries, ms, note], i) => {
+      const y = 48 + i * 54
+      const isLast = i === rounds.length - 1
+      const textX = Math.max(at(ms), at(300)) + 10
+      return [
+        label(24, y + 14, `round ${i + 1}`, 'strong', 'start'),
+        label(24, y + 31, entries, 'small', 'start'),
+        box(at(0), y, at(ms) - at(0), 36, isLast ? 'leader' : 'follower'),
+        label(textX, y + 14, `${ms.toLocaleString('en-US')} ms`, '', 'start'),
+        label(textX, y + 31, isLast ? note : `meanwhile, ${note}`, 'small', 'start'),
+      ]
+    }),
+    path(`M ${at(300)} 36 V 204`, 'mark'),
+    label(at(300), 28, 'one election timeout, 300 ms', 'note'),
+  ]
+}
+
+/** A cluster of two, in which server 0 has appended its own removal and restarted. */
+function removedLeader(): string[] {
+  const before: [number, string][] = [[1, 'no-op']]
+  const removal: [number, string][] = [...before, [1, '−0']]
+  const after: [number, string][] = [...removal, [2, 'no-op']]
+  const steps = [
+    [
+      'server 1 campaigns',
+      removal,
+      before,
+      'It needs both of {0, 1},',
+      'and server 0 rejects it.',
+    ],
+    [
+      'server 0 campaigns',
+      removal,
+      before,
+      'It needs only {1},',
+      'and server 1 votes for it.',
+    ],
+    [
+      'server 0 leads term 2',
+      after,
+      after,
+      'The removal commits,',
+      'and server 0 steps down.',
+    ],
+  ] as const
+  return [
+    ...[0, 1].map((id) => label(24, 69 + id * 46, `server ${id}`, 'small', 'start')),
+    ...steps.flatMap(([name, first, second, ...result], i) => {
+      const x = 96 + i * 208
+      return [
+        label(x, 32, name, 'strong', 'start'),
+        ...logCells(x, 46, first, 52),
+        ...logCells(x, 92, second, 52),
+        ...result.map((line, at) =>
+          label(x, 154 + at * 16, line, i === 0 ? 'note' : 'small', 'start'),
+        ),
+      ]
+    }),
     label(
       24,
-      top + 30,
-      hasPreVote ? 'with pre-vote' : 'without pre-vote',
-      'strong',
-      'start',
-    ),
-    label(24, leaderY + 21, 'server 1', 'small', 'start'),
-    span(92, leaderY, hasPreVote ? 604 : 478, 'leader', 'leader of term 1'),
-    ...(hasPreVote ? [] : [span(570, leaderY, 126, 'follower', 'term 4')]),
-    label(24, serverY + 21, 'server 0', 'small', 'start'),
-    span(
-      92,
-      serverY,
-      hasPreVote ? 604 : 84,
-      'follower',
-      hasPreVote ? 'stays in term 1' : 'term 1',
-    ),
-    ...timeouts,
-    path(`M 124 ${serverY + 38} v 6 H 460 v -6`, 'mark'),
-    label(292, serverY + 60, 'isolated', 'note'),
-    straightArrow(524, leaderY + 32, 542, serverY - 2),
-    label(520, leaderY + 52, 'heartbeat', 'small', 'end'),
-    straightArrow(552, serverY, 570, leaderY + 34),
-    label(
-      574,
-      leaderY + 60,
-      hasPreVote ? 'term 1: success' : 'term 4: step down',
-      hasPreVote ? 'small' : 'note',
+      210,
+      'Each entry shows its term on top. “−0” removes server 0.',
+      'small',
       'start',
     ),
   ]

@@ -1,7 +1,5 @@
 /** Wraps a figure's shapes in a standalone SVG with light and dark styles. */
 
-const WIDTH = 720
-
 /** Roles and terms use the timeline's colors, so they look the same everywhere. */
 const STYLE = `
   svg { color-scheme: light dark }
@@ -35,18 +33,20 @@ const STYLE = `
 
 export interface Figure {
   readonly name: string
+  /** 720 by default. */
+  readonly width?: number
   readonly height: number
   /** Alt text for screen readers. */
   readonly title: string
   readonly draw: () => string[]
 }
 
-export function renderFigure({ height, title, draw }: Figure): string {
+export function renderFigure({ width = 720, height, title, draw }: Figure): string {
   return [
-    `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH} ${height}" width="${WIDTH}" height="${height}" role="img" aria-label="${title}">`,
+    `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" role="img" aria-label="${title}">`,
     `<title>${title}</title>`,
     `<style>${STYLE}\n</style>`,
-    `<rect class="card" x="0.5" y="0.5" width="${WIDTH - 1}" height="${height - 1}" rx="8"/>`,
+    `<rect class="card" x="0.5" y="0.5" width="${width - 1}" height="${height - 1}" rx="8"/>`,
     ...draw(),
     '</svg>\n',
   ].join('\n')
