@@ -14,6 +14,7 @@ import { expect, onTestFinished, test } from 'vitest'
 /** Has the commands that start three servers, which apply to every part. */
 const PART4_README = fileURLToPath(new URL('../../../part4/README.md', import.meta.url))
 const README = fileURLToPath(new URL('../../README.md', import.meta.url))
+const CHAPTER = fileURLToPath(new URL('../../../docs/part7.md', import.meta.url))
 const RUNNING_GUIDE = fileURLToPath(new URL('../../../docs/running.md', import.meta.url))
 const RAFT_SCRIPT = fileURLToPath(new URL('../../../raft.sh', import.meta.url))
 const BLOCK_PATTERN = /<!-- not run: readme\.test\.ts .*-->\n```console\n([^`]*)```/g
@@ -104,6 +105,12 @@ test(
       ...extractBlocks(README),
     ])
   },
+  TIMEOUT_MS,
+)
+
+test(
+  "the chapter's commands replace a server",
+  () => runTranscript(extractBlocks(CHAPTER)),
   TIMEOUT_MS,
 )
 

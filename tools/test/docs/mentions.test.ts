@@ -67,3 +67,25 @@ test('stale mentions are reported', () => {
     findStaleMentions("`./dotest.sh part1 'comes back'` and `npm run docs`"),
   ).toEqual([])
 })
+
+test('the debugging guide lists every method of the harness, with its first part', () => {
+  const rows = read('docs/debugging.md').split('\n')
+  const listedPart = (method: string) => {
+    const row = rows.find((row) =>
+      new RegExp(`^\\|.*\`(await )?${method}[(\`].*\\| \\d \\|`).test(row),
+    )
+    return row && Number(/\| (\d) \|/.exec(row)?.[1])
+  }
+  const firstParts: Record<string, number> = {}
+  for (let part = 7; part >= 1; part -= 1) {
+    const source = read(`part${part}/test/harness.ts`)
+    // `scenario` calls shutdown itself.
+    for (const [, name = ''] of source.matchAll(
+      /^ {2}(?:async |get )?(?!shutdown)(\w+)\(.*\{$/gm,
+    ))
+      firstParts[name] = part
+  }
+  const listed = Object.keys(firstParts).map((method) => [method, listedPart(method)])
+  expect(firstParts).toHaveProperty('crashPeer', 3)
+  expect(Object.fromEntries(listed)).toEqual(firstParts)
+})
