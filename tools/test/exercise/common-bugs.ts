@@ -22,15 +22,15 @@ const RAFT_FILE = 'src/raft.ts'
 
 /** The headings for gallery bugs, by bug name. */
 const GALLERY_HEADINGS: Readonly<Record<string, readonly string[]>> = {
-  'vote-forgotten': ['votedFor is not reset in a new term'],
+  'vote-forgotten': ['Stepping down'],
   'stale-vote-replies': ['Counting votes'],
   'half-is-enough': ['Counting votes'],
   'heartbeats-not-heard': [ELECTION_TIMEOUT_HEADING, 'Heartbeats'],
   'heartbeats-once': ['Heartbeats'],
-  'leader-times-out': ['Heartbeats'],
+  'leader-times-out': ['Winning'],
   'same-timeout': [ELECTION_TIMEOUT_HEADING],
-  'leader-keeps-leading': ['votedFor is not reset in a new term'],
-  'candidate-ignores-leader': ['Heartbeats', 'votedFor is not reset in a new term'],
+  'leader-keeps-leading': ['Stepping down'],
+  'candidate-ignores-leader': ['Heartbeats', 'Stepping down'],
   'second-vote': ['Granting a vote'],
   'votes-kept': ['Asking for votes', 'Counting votes'],
   'timer-reset-by-anyone': [ELECTION_TIMEOUT_HEADING, 'Granting a vote'],
@@ -109,7 +109,7 @@ const HANDWRITTEN_BUGS = [
   ),
   bugFromEdit(
     'a late reply wakes a stopped server',
-    ...(['part1', ['votedFor is not reset in a new term']] as const),
+    ...(['part1', ['Stepping down']] as const),
     quote('part1', "term > this.currentTerm && this.role !== 'Dead'"),
     'term > this.currentTerm',
   ),
@@ -124,7 +124,7 @@ const HANDWRITTEN_BUGS = [
   ),
   bugFromEdit(
     'a vote that never comes back in a new term',
-    ...(['part1', ['votedFor is not reset in a new term', 'Granting a vote']] as const),
+    ...(['part1', ['Stepping down', 'Granting a vote']] as const),
     quote('part1', 'this.votedFor = null\n      this.leaderId'),
     'this.leaderId',
   ),

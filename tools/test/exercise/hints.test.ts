@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { ROOT } from '../../src/cli/root.ts'
-import { partsWithExercise, readPlan } from '../../src/exercise/plan.ts'
+import { partsWithExercise, readPlan, shortName } from '../../src/exercise/plan.ts'
 import { findHint } from '../../src/grade/hint.ts'
 
 function hintFor(
@@ -66,7 +66,7 @@ const CHANGE = 'src/changes.ts#Changes.change'
 const TRACK_DEPARTING = 'src/changes.ts#Changes.trackDeparting'
 
 test.each([
-  ['part5', ON_CHANGE, 'session time adds up', 'part5: The session table'],
+  ['part5', ON_CHANGE, 'session time adds up', 'part5: Session expiry'],
   ['part5', ON_CHANGE, 'a read is not done at the deadline', 'part5: ReadIndex'],
   ['part5', ON_CHANGE, 'pending writes are unknown', 'part4: The three outcomes'],
   ['part5', 'becomeLeader', 'a lease serves reads', 'part5: Leader leases'],
@@ -87,5 +87,31 @@ test.each(partsWithExercise(ROOT))(
       .stages.flatMap(({ write, topics = [] }) => [...write, ...topics])
       .filter(({ chapter }) => chapter && !text.includes(`# ${chapter}\n`))
     expect(missing).toEqual([])
+  },
+)
+
+/** The text under a heading, including its subsections. */
+function sectionOf(text: string, heading: string): string {
+  const headings = [...text.matchAll(/^(#+) (.*)$/gm)]
+  const start = headings.findIndex(([, , title]) => title === heading)
+  const depth = headings[start]?.[1]?.length ?? 0
+  const end = headings.slice(start + 1).find(([, hashes = '']) => hashes.length <= depth)
+  return text.slice(headings[start]?.index, end?.index)
+}
+
+test.each(partsWithExercise(ROOT))(
+  '%s: a method that the chapter quotes leads to a section that names it',
+  (part) => {
+    const text = readFileSync(join(ROOT, `docs/${part}.md`), 'utf8')
+    const misdirected = readPlan(ROOT, part).stages.flatMap((stage) =>
+      stage.write.filter(({ symbol, chapter }) => {
+        if (!text.includes(`excerpt: ${part}/${symbol} `)) return false
+        const topics = (stage.topics ?? []).map((topic) => topic.chapter)
+        const headings = chapter ? [chapter] : [stage.chapter, ...topics]
+        const name = `${shortName(symbol)}\``
+        return !headings.some((heading) => sectionOf(text, heading).includes(name))
+      }),
+    )
+    expect(misdirected.map(({ symbol }) => symbol)).toEqual([])
   },
 )
