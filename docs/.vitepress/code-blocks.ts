@@ -1,5 +1,7 @@
 /** Renders code with the diffs' highlighter, which is far faster than VitePress's own. */
 import { highlightLines } from '../../tools/src/diff/highlight.ts'
+import { headingAnchor } from '../../tools/src/markdown/anchor.ts'
+import { parseHeadings } from '../../tools/src/markdown/read.ts'
 
 /** A fenced code block in a chapter. VitePress adds the frame around it. */
 export function renderFence(code: string, language: string): string {
@@ -14,7 +16,12 @@ export function renderFence(code: string, language: string): string {
  * is passed as a string, since compiling it as a Vue template would dominate the build.
  */
 export function renderListing(code: string, language: string): string {
-  const lines = highlightLines(language, code.trimEnd()).map(
+  const contents = highlightLines(language, code.trimEnd())
+  // Links to a Markdown file name its headings.
+  for (const { text, line } of language === 'md' ? parseHeadings(code) : []) {
+    contents[line - 1] = `<span id="${headingAnchor(text)}">${contents[line - 1]}</span>`
+  }
+  const lines = contents.map(
     (html, i) => `<span class="line" id="L${i + 1}">${html || '<wbr>'}</span>`,
   )
   const numbers = lines.map((_, i) => i + 1).join('<br>')

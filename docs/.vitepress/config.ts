@@ -32,6 +32,7 @@ const CHAPTERS = [
 ]
 const GUIDES = [
   { text: 'Exercises', link: '/exercises' },
+  { text: 'Problems', link: '/problems' },
   { text: 'Debugging', link: '/debugging' },
   { text: 'Puzzles', link: '/puzzles' },
   { text: 'Playground', link: '/playground' },
@@ -165,7 +166,7 @@ function linkToSource({ tokens }: { tokens: Token[] }): void {
     if (token.type !== 'link_open') continue
     const href = token.attrGet('href') ?? ''
     const page = sourcePageFor(href)
-    const line = /#L\d+/.exec(href)?.[0] ?? ''
-    if (page) token.attrSet('href', `/source/${page.slug}${line}`)
+    const anchor = /#L\d+|#.+/.exec(href)?.[0] ?? ''
+    if (page) token.attrSet('href', `/source/${page.slug}${anchor}`)
   }
 }
