@@ -18,7 +18,7 @@ export const CLIENT_FIGURES: readonly Figure[] = [
   },
   {
     name: 'request-path',
-    height: 330,
+    height: 346,
     title: 'A request’s path through the service, Raft and the store',
     draw: requestPath,
   },
@@ -95,35 +95,37 @@ function readIndexRound(): string[] {
 }
 
 function requestPath(): string[] {
-  const server = (y: number) => [
-    tile(230, y, 84, 40, 'box', 'service'),
-    tile(424, y, 84, 40, 'box', 'Raft'),
-    tile(600, y, 84, 40, 'box', 'store'),
-    straightArrow(508, y + 20, 598, y + 20),
-    label(552, y + 11, '4 apply', 'strong'),
+  const server = (y: number, role: string, applyY = y + 20) => [
+    box(96, y - 14, 544, 68, role),
+    label(86, y + 24, role, 'small', 'end'),
+    tile(110, y, 84, 40, 'box', 'store'),
+    tile(316, y, 84, 40, 'box', 'service'),
+    tile(540, y, 84, 40, 'box', 'Raft'),
+    straightArrow(540, applyY, 402, applyY),
+    label(470, applyY + 17, '4 apply', 'strong'),
+    straightArrow(316, y + 20, 196, y + 20),
+    label(256, y + 11, '5 execute', 'strong'),
   ]
   return [
-    box(216, 20, 482, 112, 'leader'),
-    label(206, 36, 'leader', 'small', 'end'),
-    ...server(72),
-    ...[184, 260].flatMap((y) => [
-      box(216, y - 12, 482, 64, 'follower'),
-      label(206, y + 4, 'follower', 'small', 'end'),
-      ...server(y),
-      path(`M 466 112 V 152 H 390 V ${y + 20} H 420`, 'wire'),
-      arrowhead(422, y + 20, 0),
+    ...server(112, 'leader', 141),
+    ...[194, 276].flatMap((y) => [
+      ...server(y, 'follower'),
+      arrow([
+        [624, 132],
+        [676, 132],
+        [676, y + 20],
+        [626, y + 20],
+      ]),
     ]),
-    tile(24, 72, 84, 40, 'box', 'client'),
-    straightArrow(108, 83, 228, 83),
-    label(162, 74, '1 request', 'strong'),
-    straightArrow(314, 92, 422, 92),
-    label(366, 83, '2 submit', 'strong'),
-    label(476, 157, '3 replicate', 'strong', 'start'),
-    path('M 642 72 V 48 H 292 V 68', 'wire'),
-    arrowhead(292, 70, Math.PI / 2),
-    label(466, 41, 'result', 'small'),
-    straightArrow(230, 101, 110, 101),
-    label(162, 121, '5 response', 'strong'),
+    label(668, 88, '3 replicate', 'strong'),
+    path('M 668 94 V 128', 'none'),
+    tile(316, 16, 84, 40, 'box', 'client'),
+    straightArrow(342, 56, 342, 110),
+    label(334, 82, '1 request', 'strong', 'end'),
+    straightArrow(374, 112, 374, 58),
+    label(382, 82, '6 response', 'strong', 'start'),
+    straightArrow(400, 123, 538, 123),
+    label(470, 115, '2 submit', 'strong'),
   ]
 }
 

@@ -133,11 +133,15 @@ function concurrentChangesBug(): string[] {
 
 /** The rounds in the chapter's run, to scale. */
 function catchUpRounds(): string[] {
-  const at = (ms: number) => 140 + ms * 0.21
+  const at = (ms: number) => 160 + ms * 0.2
   const rounds = [
-    ['entries 1–22', 1_688, 'clients write 23–50'],
-    ['entries 23–50', 401, 'clients write 51–56'],
-    ['entries 51–56', 100, 'short enough: the leader appends the new configuration'],
+    ['entries 1–22, large', 1_688, 'clients write 23–50'],
+    ['entries 23–50, small', 401, 'clients write 51–56'],
+    [
+      'entries 51–56, small',
+      100,
+      'short enough: the leader appends the new configuration',
+    ],
   ] as const
   return [
     ...rounds.flatMap(([entries, ms, note], i) => {

@@ -96,7 +96,7 @@ export const FOLLOWER = {
 }
 
 export const WINNERS = {
-  term: 3,
+  term: 4,
   logs: [[1, 1, 2, 2, 2], [1, 1, 3], [1, 1, 3, 3], [1, 1, 2], [1]],
 }
 
@@ -167,7 +167,7 @@ export const BACKTRACK = {
 export const OUTCOMES = {
   term: 1,
   /** Each has one entry in the leader's log. */
-  clients: ['A', 'B', 'C'],
+  clients: ['P', 'Q', 'R'],
   acknowledged: 1,
   request: {
     term: 2,
@@ -176,7 +176,7 @@ export const OUTCOMES = {
     entries: [2],
     leaderCommit: 3,
   } satisfies AppendEntries,
-  lateClient: 'D',
+  lateClient: 'S',
 }
 
 export const HISTORIES: readonly (readonly Operation[])[] = [
@@ -194,7 +194,7 @@ export const HISTORIES: readonly (readonly Operation[])[] = [
   ],
   [
     { client: 0, f: 'put', value: '1', from: 0, to: 2 },
-    { client: 1, f: 'put', value: '2', from: 0.8, to: 4.5, failure: 'unknown' },
+    { client: 1, f: 'put', value: '2', from: 0.4, to: 4.6, failure: 'unknown' },
     { client: 2, f: 'get', value: '1', from: 5.2, to: 7.3 },
     { client: 0, f: 'get', value: '2', from: 7.9, to: 10 },
   ],
@@ -203,8 +203,8 @@ export const HISTORIES: readonly (readonly Operation[])[] = [
 export const APPENDS: readonly Operation[] = [
   { client: 0, f: 'put', value: 'a', from: 0, to: 2 },
   { client: 0, f: 'append', value: 'b', from: 2.6, to: 5.5 },
-  { client: 1, f: 'append', value: 'c', from: 2.9, to: 7.4, failure: 'unknown' },
-  { client: 2, f: 'append', value: 'd', from: 2.6, to: 7.2, failure: 'not done' },
+  { client: 1, f: 'append', value: 'c', from: 2.4, to: 7.5, failure: 'unknown' },
+  { client: 2, f: 'append', value: 'd', from: 2.5, to: 7.4, failure: 'not done' },
   { client: 0, f: 'get', value: '?', from: 7.9, to: 10 },
 ]
 

@@ -114,7 +114,9 @@ function drawHistory(history: readonly Operation[], top: number): [number, strin
   ])
   const bars = history.map((operation) => {
     const { client, from, to, failure } = operation
-    const kind = failure ? 'candidate' : 'follower'
+    const kind = { done: 'follower', unknown: 'candidate', 'not done': 'box' }[
+      failure ?? 'done'
+    ]
     const text = operationText(operation)
     return tile(at(from), top + client * 32, at(to) - at(from), 26, kind, text)
   })

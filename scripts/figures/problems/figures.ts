@@ -170,7 +170,7 @@ const ROWS: Readonly<Record<string, readonly Row[]>> = {
     {
       name: 'server 0',
       log: [
-        ...READ.log.map((term, i) => ({ term, command: `x=${i + 1}` })),
+        ...READ.log.map((term, i) => (i === 0 ? { term } : { term, command: `x=${i}` })),
         { term: READ.term },
       ],
       note: `commitIndex ${READ.commitIndex}`,

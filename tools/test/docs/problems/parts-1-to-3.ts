@@ -98,7 +98,10 @@ function commit() {
       const leader = Object.assign(cluster.server(0), { commitIndex })
       cluster.elect()
       logs.forEach((log, id) => {
-        leader.matchIndex.set(id, log.filter((term, i) => term === leaderLog[i]).length)
+        leader.matchIndex.set(
+          id,
+          log.every((term, i) => term === leaderLog[i]) ? log.length : 0,
+        )
       })
       cluster.run(0, 50)
       return [`commitIndex ${leader.commitIndex}`, yesOrNo(wouldWin(4, term, logs))]
