@@ -2,6 +2,7 @@
  * Runs the tools' programs one after another in a single process, so that Node, the
  * modules and Vitest load only once. `ScratchRepo` starts this in its copy.
  */
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { inspect } from 'node:util'
 import { getEachMessage, sendMessage } from 'execa'
@@ -20,6 +21,7 @@ PartTests.open = async (root, part) => {
   // Stay out of node_modules, which links to caches that other processes are writing.
   const files = ['src', 'test'].flatMap((name) => {
     const folder = join(root, part, name)
+    if (!existsSync(folder)) return []
     return listFilesRecursively(folder).map((file) => join(folder, file))
   })
   // Vitest looks for test files only once, so a new file needs a new instance.
