@@ -47,7 +47,7 @@ function timer() {
   )
   const server = cluster.server(0)
   let nowMs = 0
-  for (; server.role === 'Follower'; nowMs += 1) {
+  for (; server.role === 'Follower' && nowMs < 1_000; nowMs += 1) {
     for (const { rpc, from, term } of requests.filter(({ atMs }) => atMs === nowMs)) {
       if (rpc === 'RequestVote') server.requestVote({ term, candidateId: from })
       else server.appendEntries({ term, leaderId: from })

@@ -155,7 +155,7 @@ function lease() {
     reads.begin(sentMs)
     for (const { from } of replies) reads.confirm(from, reads.round)
   }
-  while (reads.isLeased(nowMs)) nowMs += 1
+  while (reads.isLeased(nowMs) && nowMs < 1_000) nowMs += 1
   return [`until ${nowMs} ms`]
 }
 
