@@ -27,6 +27,8 @@ export interface ClusterIdentity {
   onDataLoss?(cluster: string, reportedBy: number, address?: string): void
   /** Called when a server of another cluster takes this one for its peer. */
   onOtherCluster?(cluster: string): void
+  /** Whether a cluster runs another state machine than this server. */
+  runsOtherMachine?(cluster: string): boolean
 }
 
 /** Sent with every request. */
@@ -105,6 +107,8 @@ export class IdentityCheck {
       const theirs = sender.cluster ?? 'none'
       return `server ${id} belongs to cluster ${ownCluster}, but server ${from} to ${theirs}`
     }
+    if (sender.cluster && identity.runsOtherMachine?.(sender.cluster))
+      return `servers ${id} and ${from} run different state machines`
     // A log from part 6 names no cluster, so we have to trust it.
     const isForeign = this.cluster !== null && this.cluster !== sender.cluster
     const isFromLeader = leaderId !== undefined && term >= currentTerm

@@ -22,6 +22,7 @@ import {
   type Result,
   type SessionLimits,
   Sessions,
+  type Store,
   toCommand,
   toEntry,
 } from './sessions.ts'
@@ -77,6 +78,8 @@ export interface KeyValueServiceOptions {
   readonly sessionLimits?: SessionLimits
   /** The snapshot chunk length, in characters. */
   readonly pieceLength?: number
+  /** Replaces the KeyValueStore. Called again for each snapshot that is restored. */
+  readonly createStore?: (() => Store) | undefined
 }
 
 /** An entry that this server proposed as leader and has not applied yet. */
@@ -111,6 +114,7 @@ export class KeyValueService {
   private readonly limits: Limits
   private readonly sessionLimits: SessionLimits | undefined
   private readonly chunkLength: number
+  private readonly createStore: (() => Store) | undefined
 
   private machine: Sessions
   private lastApplied = 0
@@ -133,7 +137,13 @@ export class KeyValueService {
     this.limits = options.limits ?? DEFAULT_LIMITS
     this.sessionLimits = options.sessionLimits
     this.chunkLength = options.pieceLength ?? DEFAULT_CHUNK_LENGTH
-    this.machine = new Sessions(this.sessionLimits)
+    this.createStore = options.createStore
+    this.machine = new Sessions(this.sessionLimits, this.createStore?.())
+  }
+
+  /** @internal The current store. Installing a snapshot replaces it. */
+  get store(): Store {
+    return this.machine.store
   }
 
   /**
@@ -259,7 +269,7 @@ export class KeyValueService {
 
   /** Implements `StateMachine.restore`: builds a new state alongside the current one. */
   restore(): Restoration {
-    const machine = new Sessions(this.sessionLimits)
+    const machine = new Sessions(this.sessionLimits, this.createStore?.())
     return {
       add: (chunk) => machine.restore(chunk, this.machine),
       end: (index) => {

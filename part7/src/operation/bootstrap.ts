@@ -7,6 +7,13 @@ import { NotDone } from '../client.ts'
 import { type ClusterIdentity, hasStarted } from '../cluster-identity.ts'
 import type { ConsensusModule } from '../raft.ts'
 import { Admin, type PeerStatus } from './admin.ts'
+import {
+  contrastMachines,
+  type Embedding,
+  type MachineId,
+  machineOf,
+  settingName,
+} from './embedding.ts'
 import { StartError } from './errors.ts'
 import type { StoredIdentity } from './identity.ts'
 import { formatMember, fromRaftMember, type Member } from './members.ts'
@@ -39,6 +46,8 @@ export interface BootstrapOptions {
   /** Called when the cluster turns this server away. It no longer takes part. */
   readonly onRejected?: (error: Error) => void
   readonly logger: Logger
+  /** @internal */
+  readonly embedding?: Embedding
 }
 
 export class Bootstrap implements ClusterIdentity {
@@ -127,9 +136,14 @@ export class Bootstrap implements ClusterIdentity {
     )
   }
 
+  runsOtherMachine(cluster: string): boolean {
+    return machineOf(cluster) !== this.machine
+  }
+
   /** Makes the first decision. Call this before Raft starts. @throws StartError */
   prepare(): void {
-    this.stored.mustBeOf(this.options.id, this.options.join.length > 0 && !this.isEmpty)
+    const { id, join } = this.options
+    this.stored.mustBeOf(id, join.length > 0 && !this.isEmpty, this.machine)
     this.noteCommitted()
     this.decide(null)
   }
@@ -194,7 +208,7 @@ export class Bootstrap implements ClusterIdentity {
     const isJoining = this.awaited !== null
     const onDisk = { id, directory, isEmpty, cluster, isStarted, rejection }
     const heard = { isJoining, hasLeader, peers, failures, hasWaited }
-    const decision = decide({ ...onDisk, flag, ...heard })
+    const decision = decide({ ...onDisk, flag, machine: this.machine, ...heard })
     this.decision = decision
     if (decision.state === 'stop') {
       // A supervisor will restart us, perhaps at a time when nobody is there to ask.
@@ -248,12 +262,23 @@ export class Bootstrap implements ClusterIdentity {
       // A former member's address may belong to another cluster by now.
       const isForeign = cluster && cluster !== (this.cluster ?? this.awaited)
       if (isForeign && !flagged.includes(address)) return
+      if (cluster && this.runsOtherMachine(cluster))
+        return void failures.push(this.otherMachineAt(address, cluster))
       const listedId = known.find(({ http }) => http === address)?.id
       const listsOurAddress = members.map(formatMember).includes(formatMember(own))
       peers.push({ ...reply.result, address, listedId, listsOurAddress })
     }
     await Promise.all([...addresses].map(ask))
     return { peers, failures }
+  }
+
+  private otherMachineAt(address: string, cluster: string): Failure {
+    const { machine, options } = this
+    const list = settingName(options.join.length > 0 ? 'join' : 'cluster', machine)
+    const reason =
+      `${address} runs ${contrastMachines(machineOf(cluster), machine)}; correct ` +
+      `${list}, or run the same program there and here, with an empty directory`
+    return { reason, isFinal: true, isOtherMachine: true }
   }
 
   /** @throws NotDone if it's rejected for good. */
@@ -291,6 +316,10 @@ export class Bootstrap implements ClusterIdentity {
     this.stop()
     this.consensus().stop()
     this.options.onRejected?.(error)
+  }
+
+  private get machine(): MachineId {
+    return this.options.embedding?.machine
   }
 
   private get hasLeader(): boolean {

@@ -21,6 +21,8 @@ export interface MetricsOptions {
   readonly members: () => number
   /** Milliseconds since an arbitrary starting point. */
   readonly now: () => number
+  /** Leaves out the process's metrics, whose monitors can never be stopped. */
+  readonly isEmbedded?: boolean
 }
 
 export function createMetrics({
@@ -28,10 +30,11 @@ export function createMetrics({
   report,
   members,
   now,
+  isEmbedded,
 }: MetricsOptions): Metrics {
   const registry = new Registry()
   const registers = [registry]
-  collectDefaultMetrics({ register: registry })
+  if (!isEmbedded) collectDefaultMetrics({ register: registry })
   const operations = new Counter({
     name: 'kv_operations_total',
     help: 'Completed operations, by type and outcome',

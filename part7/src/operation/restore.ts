@@ -16,6 +16,7 @@ import { Sessions, toEntry } from '../sessions.ts'
 import { SnapshotFileReader, type SnapshotReader } from '../snapshot-file.ts'
 import { FileStorage } from '../storage.ts'
 import { lock, release } from '../storage-lock.ts'
+import { machineOf, withMachine } from './embedding.ts'
 import { StartError, UsageError } from './errors.ts'
 import { createDataDirectory, LOG_FILE } from './folder.ts'
 import { StoredIdentity } from './identity.ts'
@@ -98,9 +99,10 @@ function restoreBackup(
     const identity = new StoredIdentity(directory)
     const marker = new RestoreMarker(directory, 'backup')
     if (hasLog(directory)) deletePartialRestore(directory, marker)
-    if (readdirSync(directory).includes('id')) identity.mustBeOf(seed.id, true)
+    const machine = machineOf(configuration.cluster)
+    if (readdirSync(directory).includes('id')) identity.mustBeOf(seed.id, true, machine)
     marker.set(lastIndex)
-    identity.mustBeOf(seed.id, false)
+    identity.mustBeOf(seed.id, false, machine)
     const cluster = withStorage(directory, (storage) => {
       storage.load()
       return writeCluster(storage, identity)
@@ -126,6 +128,12 @@ function restoreSurvivor(
     )
   }
   const identity = new StoredIdentity(directory)
+  if (identity.machine) {
+    throw new StartError(
+      `${directory} belongs to a program's own state machine, whose log this command ` +
+        'cannot apply; restore a backup into an empty directory',
+    )
+  }
   identity.mustBeOf(seed.id, true)
   const marker = new RestoreMarker(directory, 'log')
   const result = withStorage(directory, (storage) => {
@@ -155,7 +163,8 @@ function planCluster(
   oldCluster: OldCluster,
   now: () => number,
 ): (storage: FileStorage, identity: StoredIdentity) => string {
-  const cluster = randomBytes(8).toString('hex')
+  const machine = machineOf(oldCluster.configuration.cluster)
+  const cluster = withMachine(randomBytes(8).toString('hex'), machine)
   const members = [toRaftMember(resolveAddress(seed, oldCluster.configuration))]
   const index = unusedIndexAfter(oldCluster.lastIndex, now())
   const placed = { index, configuration: { cluster, members, removed: [] } }

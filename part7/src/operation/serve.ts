@@ -7,15 +7,15 @@ import { once } from 'node:events'
 import type { Server as HttpServer } from 'node:http'
 import type { Server as Listener } from 'node:net'
 import { join } from 'node:path'
-import { Readable } from 'node:stream'
-import type { AppliedEntry, Report } from '../messages.ts'
+import type { AppliedEntry, Clock, Report } from '../messages.ts'
 import type { Timing } from '../raft.ts'
-import { type Carry, Server } from '../server.ts'
+import { type Carry, crash, Server } from '../server.ts'
 import { KeyValueService } from '../service.ts'
 import type { Restoration } from '../snapshots.ts'
 import { FileStorage, StorageError } from '../storage.ts'
 import { listenOnAll, waitUntilListening } from './bind.ts'
 import { Bootstrap, type BootstrapOptions } from './bootstrap.ts'
+import { guardClock, settingName, withMachine } from './embedding.ts'
 import { StartError, UsageError } from './errors.ts'
 import { TestLog } from './feed.ts'
 import { assertCompatibleDirectory, createDataDirectory, LOG_FILE } from './folder.ts'
@@ -36,6 +36,7 @@ import { checkNewAddress, realNetwork } from './peer-checks.ts'
 import { errorReply } from './reply.ts'
 import { assertNoUnfinishedRestore } from './restore-marker.ts'
 import { LocalMember, type LocalMemberOptions } from './self.ts'
+import { SnapshotControls } from './snapshot-controls.ts'
 import { type AppliedChange, StatusTracker, toAppliedChange } from './status.ts'
 import { ServerTls, type TlsFiles } from './tls.ts'
 import { realClock } from './transport.ts'
@@ -63,19 +64,34 @@ export interface ServeOptions extends LocalMemberOptions, BootstrapOptions {
 
 /** How long the last responses get to drain during shutdown. */
 const DRAIN_TIMEOUT_MS = 200
+const MOVE_ADVICE = ', or in an existing cluster with --address and --join'
 
 /** Starts a server. @throws StartError */
 export async function startServer(options: ServeOptions): Promise<KeyValueServer> {
-  const { folder, id, logger } = options
+  const { folder, id, logger, embedding } = options
   const server = await orStartError(() => {
     const tls = options.tls ? new ServerTls({ id, files: options.tls, logger }) : null
     assertNoUnfinishedRestore(folder)
+    new StoredIdentity(folder).mustRun(embedding?.machine)
     assertCompatibleDirectory(folder, 7)
     createDataDirectory(folder)
-    return new KeyValueServer(options, new FileStorage(join(folder, LOG_FILE)), tls)
+    const storage = new FileStorage(join(folder, LOG_FILE), clockFor(options).setTimeout)
+    try {
+      return new KeyValueServer(options, storage, tls)
+    } catch (error) {
+      storage.close()
+      throw error
+    }
   })
-  await server.start()
+  await server.start().catch(async (error) => {
+    await server.stop()
+    throw error
+  })
   return server
+}
+
+function clockFor({ embedding }: ServeOptions): Clock {
+  return embedding ? guardClock(realClock, embedding.onFatal) : realClock
 }
 
 /** Converts operating system errors and corrupt files into a StartError. */
@@ -94,8 +110,13 @@ export class KeyValueServer {
   private readonly storage: FileStorage
   private readonly testLog: TestLog
   private readonly raftServer: Server
-  private readonly service: KeyValueService
-  private readonly membership: Membership
+  /** @internal */
+  readonly service: KeyValueService
+  /** @internal */
+  readonly membership: Membership
+  /** @internal */
+  readonly identity: StoredIdentity
+  private readonly snapshots: SnapshotControls
   private readonly localMember: LocalMember
   private readonly status: StatusTracker
   private readonly http: HttpServer
@@ -106,27 +127,30 @@ export class KeyValueServer {
     this.options = options
     this.tls = tls
     const { id, members, timing, lease, logger, folder, timeoutMs } = options
+    const { machine, createStore, onFatal = crash } = options.embedding ?? {}
+    const clock = clockFor(options)
     this.storage = storage
     const identity = new StoredIdentity(folder, (cluster) =>
       logger.info({ cluster }, `is of cluster ${cluster}`),
     )
+    this.identity = identity
     this.testLog = new TestLog('part7', id)
     const warnings = new RateLimitedWarnings(logger)
     const consensus = () => this.raftServer.consensus
-    const network = realNetwork(tls)
+    const network = { ...realNetwork(tls), clock }
     const bootstrap = new Bootstrap(options, identity, consensus, network)
-    this.service = new KeyValueService({ clock: realClock, consensus, timeoutMs })
+    this.service = new KeyValueService({ clock, consensus, timeoutMs, createStore })
     this.membership = new Membership({
-      clock: realClock,
+      clock,
       consensus,
       timeoutMs,
-      objection: (member) =>
-        checkTransportSecurity(member, options.insecure || tls !== null),
+      objection: (member) => checkTransportSecurity(member, options, tls),
       checkAddress: (member) => checkNewAddress(network, consensus(), member),
       onTransfer: (heir) =>
         logger.info({ heir }, `is transferring leadership to ${heir}`),
     })
     const { service, membership } = this
+    this.snapshots = new SnapshotControls({ consensus, service, storage, logger, clock })
     this.status = new StatusTracker({
       consensus,
       service,
@@ -141,7 +165,8 @@ export class KeyValueServer {
       raftAddressOf: (member) => fromRaftMember(member).raft,
       identity: bootstrap,
       onRefusal: (text) => warnings.say(text),
-      clock: realClock,
+      onFatal,
+      clock,
       random: Math.random,
       logger: this.testLog.logger,
       storage: this.storage,
@@ -149,6 +174,7 @@ export class KeyValueServer {
       stateMachine: {
         snapshot: () => this.service.snapshot(),
         restore: () => this.restore(),
+        canSnapshot: () => this.snapshots.mayStart(),
       },
       onChange: (report) => this.onChange(report),
       onHeartbeat: (message) => this.status.hear(message),
@@ -156,7 +182,9 @@ export class KeyValueServer {
       ...(tls && { tls }),
       ...(timing && { timing }),
     })
-    consensus().configurations.suggestId(randomBytes(8).toString('hex'))
+    consensus().configurations.suggestId(
+      withMachine(randomBytes(8).toString('hex'), machine),
+    )
     this.localMember = new LocalMember(options, consensus(), identity, tls, bootstrap)
     bootstrap.prepare()
     this.http = this.buildHttpServer()
@@ -164,20 +192,22 @@ export class KeyValueServer {
 
   /** Starts listening and participating in the cluster. @throws StartError */
   async start(): Promise<void> {
-    const { id, logger } = this.options
+    const { id, logger, embedding } = this.options
     const { raft, http } = this.localMember.own
     const { listen = hostOf(http) } = this.options
-    const advice = ', or in an existing cluster with --address and --join'
+    const wait = (
+      kind: 'Raft' | 'HTTP',
+      address: string,
+      listening: Promise<unknown>,
+    ) =>
+      embedding
+        ? waitUntilListening(kind, address, listening, '', 'with `cluster` or `listen`')
+        : waitUntilListening(kind, address, listening, MOVE_ADVICE)
     const raftAddress = `${listen}:${portOf(raft)}`
-    await waitUntilListening(
-      'Raft',
-      raftAddress,
-      this.raftServer.listen(raftAddress),
-      advice,
-    )
+    await wait('Raft', raftAddress, this.raftServer.listen(raftAddress))
     const httpAddress = `${listen}:${portOf(http)}`
     const listening = listenOnAll(this.http, httpAddress)
-    await waitUntilListening('HTTP', httpAddress, listening, advice)
+    await wait('HTTP', httpAddress, listening)
     this.httpListeners = await listening
     this.raftServer.start()
     const scheme = this.tls ? 'https' : 'http'
@@ -250,7 +280,8 @@ export class KeyValueServer {
   }
 
   private buildHttpServer(): HttpServer {
-    const { allowOrigins, logger, timeoutMs, maxConnections } = this.options
+    const { allowOrigins, logger, timeoutMs, maxConnections, embedding } = this.options
+    const { translateLogLine = String, onFatal = crash } = embedding ?? {}
     const { service, membership, status, localMember: self, testLog, tls } = this
     const app = createApp({
       service,
@@ -259,18 +290,19 @@ export class KeyValueServer {
         httpOf: (id) => membership.httpOf(id),
         status: () => status.report(this.isBlocked),
         applied: () => status.applied(),
-        follow: testLog.follow,
+        follow: (onLine) => testLog.follow((line) => onLine(translateLogLine(line))),
         leaderHeardMsAgo: () => status.leaderHeardMsAgo(),
         whyNotReady: () => status.whyNotReady(),
         setBlocked: (isBlocked) => this.setBlocked(isBlocked),
-        takeSnapshot: () => this.takeSnapshot(),
-        openSnapshot: () => this.openSnapshot(),
+        takeSnapshot: () => this.snapshots.take(),
+        openSnapshot: () => this.snapshots.open(),
       },
       metrics: createMetrics({
         service,
         report: () => this.raftServer.consensus.report(),
         members: () => this.raftServer.consensus.configurations.members.length,
         now: realClock.now,
+        isEmbedded: embedding !== undefined,
       }),
       allowed: {
         get hosts() {
@@ -279,14 +311,12 @@ export class KeyValueServer {
         origins: allowOrigins,
       },
       ...(tls && { tokens: () => tls.secrets.tokens, credentials: () => tls.secrets }),
+      ...(embedding && { reservedFor: () => this.identity.cluster }),
     })
     const listener = toRequestListener(app, (error) => {
-      if (error instanceof StorageError) {
-        // A disk failure is fatal, here as everywhere else.
-        setImmediate(() => {
-          throw error
-        })
-      } else logger.error(error, 'internal error (this is a bug)')
+      // A disk failure is fatal, here as everywhere else.
+      if (error instanceof StorageError) onFatal(error)
+      else logger.error(error, 'internal error (this is a bug)')
       return errorReply(500, error.message)
     })
     return createHttpServer(listener, timeoutMs, maxConnections, tls)
@@ -320,45 +350,6 @@ export class KeyValueServer {
     this.lastRole = role
   }
 
-  /** @returns the last entry that the snapshot covers; null if the server stops. */
-  private takeSnapshot(): Promise<number | null> {
-    const { consensus } = this.raftServer
-    consensus.takeSnapshot()
-    return new Promise((resolve) => consensus.snapshots.whenTaken(resolve))
-  }
-
-  /** Covers everything applied so far. A snapshot already in progress may not. */
-  private async openSnapshot(): Promise<Readable | null> {
-    const { lastApplied } = this.raftServer.consensus.report()
-    for (;;) {
-      const lastIndex = await this.takeSnapshot()
-      if (lastIndex === null) return null
-      if (lastIndex >= lastApplied) break
-    }
-    const body = Readable.from(this.backupChunks(), { objectMode: false })
-    return body.once('error', (error) => {
-      if (error instanceof StorageError) this.replaceCorruptSnapshot(error)
-    })
-  }
-
-  /** Yields to the event loop between chunks, so that heartbeats keep flowing. */
-  private async *backupChunks(): AsyncGenerator<Buffer> {
-    for (const chunk of this.storage.readSnapshotFile()) {
-      yield chunk
-      await new Promise(setImmediate)
-    }
-  }
-
-  /** The state in memory is still healthy, and it may be the only copy. */
-  private replaceCorruptSnapshot({ message }: StorageError): void {
-    const { consensus } = this.raftServer
-    const { role, lastApplied } = consensus.report()
-    if (role === 'Dead') return
-    this.options.logger.error(`${message}; replacing the snapshot, so retry the backup`)
-    if (lastApplied > consensus.snapshots.last.index) consensus.takeSnapshot()
-    else consensus.snapshots.rewrite()
-  }
-
   private get isBlocked(): boolean {
     return this.raftServer.carry !== null
   }
@@ -380,10 +371,15 @@ export class KeyValueServer {
 }
 
 /** Rejects a member whose traffic others could read or modify. */
-function checkTransportSecurity({ raft }: Member, allowRemote: boolean): string | null {
+function checkTransportSecurity(
+  { raft }: Member,
+  { insecure, embedding }: ServeOptions,
+  tls: ServerTls | null,
+): string | null {
   const host = hostOf(raft)
-  if (allowRemote || isLoopback(host)) return null
-  return `${host} is not on loopback, and this server runs without TLS or --insecure`
+  if (insecure || tls || isLoopback(host)) return null
+  const setting = settingName('insecure', embedding?.machine)
+  return `${host} is not on loopback, and this server runs without TLS or ${setting}`
 }
 
 function describeRole(role: Report['role'], term: number): string {

@@ -4,6 +4,7 @@
  */
 import { hasStarted } from '../cluster-identity.ts'
 import type { PeerStatus } from './admin.ts'
+import { type MachineId, settingName } from './embedding.ts'
 import type { Rejection } from './identity.ts'
 
 /** `why` is for the operator. */
@@ -18,6 +19,7 @@ export type Decision = { readonly row: number; readonly why?: string } & (
 export interface Facts {
   readonly id: number
   readonly directory: string
+  readonly machine?: MachineId
   readonly isEmpty: boolean
   /** The directory's cluster ID. */
   readonly cluster: string | null
@@ -49,6 +51,8 @@ export interface Peer extends PeerStatus {
 export interface Failure {
   readonly reason: string
   readonly isFinal?: boolean
+  /** A cluster responded, but it runs another state machine. */
+  readonly isOtherMachine?: boolean
 }
 
 type Witness = Peer & { readonly cluster: string }
@@ -76,8 +80,10 @@ export function decide(facts: Facts): Decision {
   const rival = peers.find((peer) => peer.cluster && knowsLeader(peer))
   if (flag === '--join' && cluster && !isLed && rival)
     return { row: 6, state: 'stop', why: otherCluster(facts, rival) }
-  const refusal = failures.find(({ isFinal }) => isFinal)
-  if (flag === '--join' && !isStarted && !isLed && refusal)
+  const refusal = failures.find(({ isFinal, isOtherMachine }) =>
+    flag === '--join' ? isFinal : isOtherMachine && !cluster && !contact,
+  )
+  if (!isStarted && !isLed && refusal)
     return { row: 7, state: 'stop', why: cannotJoin(facts, refusal.reason) }
 
   const copy = witnesses.find((peer) => leads(peer) && !hasHeardOf(id, peer))
@@ -160,7 +166,7 @@ function emptyLog({ directory, cluster }: Facts): string {
 }
 
 function lostData(
-  { id, directory, isEmpty }: Facts,
+  { id, directory, isEmpty, machine }: Facts,
   { cluster, by }: Rejection,
 ): string {
   const source = `according to ${by} (recorded in ${directory}/rejected)`
@@ -169,10 +175,12 @@ function lostData(
       `a server ${id}`
     : `server ${id} has the wrong data in ${directory}, such as an old copy: cluster ` +
       `${cluster} has a history that this log can't be part of`
+  const name = (setting: string) => settingName(setting, machine)
   return (
-    `${problem}, ${source}. Start it with its current --data. If that is gone, give it ` +
-    `a new --id, since IDs are never reused: ${guide('A lost disk')}, or "Quorum loss" ` +
-    'if most servers lost theirs. To start over, stop every server of that cluster ' +
+    `${problem}, ${source}. Start it with its current ${name('data')}. If that is ` +
+    `gone, give it a new ${name('id')}, since IDs are never reused: ` +
+    `${guide('A lost disk')}, or "${machine ? 'Backups' : 'Quorum loss'}" if most ` +
+    'servers lost theirs. To start over, stop every server of that cluster ' +
     `and delete ${directory}`
   )
 }
@@ -199,10 +207,11 @@ function oldCopy({ id, directory }: Facts, peer: Peer): string {
   )
 }
 
-function wrongId({ directory }: Facts, peer: Peer): string {
+function wrongId({ directory, machine }: Facts, peer: Peer): string {
+  const list = settingName('cluster', machine)
   return (
-    `--cluster lists server ${peer.listedId} at ${peer.address}, but that is server ` +
+    `${list} lists server ${peer.listedId} at ${peer.address}, but that is server ` +
     `${peer.id} of cluster ${peer.cluster}; ${directory} stays empty until you correct ` +
-    'the ID or the address in --cluster'
+    `the ID or the address in ${list}`
   )
 }

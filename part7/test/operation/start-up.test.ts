@@ -13,6 +13,7 @@ const MEMBER = { ...LEARNER, isStarted: true }
 const JOIN = { flag: '--join' } as const
 const REJECTED = { rejection: { cluster: 'ours', by: 'server 1 at b:1' } }
 const REFUSED = { failures: [{ reason: 'a:1 responded with 401', isFinal: true }] }
+const FOREIGN = { failures: [{ reason: 'b:1 runs a counter', isOtherMachine: true }] }
 const SILENT = { failures: [{ reason: 'b:1 cannot be reached' }] }
 
 /** Server 0, which leads the cluster and hasn't heard of server 2. */
@@ -59,6 +60,7 @@ test.each<[number, string, Partial<Facts>, object]>([
     says('stop', 'a:1'),
   ],
   [7, 'no credentials', { ...JOIN, ...REFUSED }, says('stop', 'a:1 responded')],
+  [7, 'another state machine', FOREIGN, says('stop', 'b:1 runs')],
   [
     8,
     'a leader’s old copy',
@@ -78,6 +80,7 @@ test.each<[number, string, Partial<Facts>, object]>([
     { ...LEARNER, ...peers({}, { ...LISTS_US, leader: null }) },
     RESUMES,
   ],
+  [11, 'another machine at a peer’s address', { ...LEARNER, ...FOREIGN }, RESUMES],
   [11, 'a log from part 6', { isEmpty: false, ...peers({}) }, RESUMES],
   [11, 'a snapshot is arriving', { cluster: 'ours', hasLeader: true }, RESUMES],
   [12, 'an empty log', { cluster: 'ours' }, says('wait', 'log is empty')],

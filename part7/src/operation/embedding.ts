@@ -1,0 +1,72 @@
+/**
+ * What differs when a program embeds a server to run a state machine of its own, in place
+ * of the key/value store (docs/own-machine.md).
+ *
+ * A log means nothing to another machine, so the cluster ID and a directory's server ID
+ * both end in `@MACHINE`. Every request and backup carries the first, and releases that
+ * know only the key/value store reject the second.
+ */
+import * as querystring from 'node:querystring'
+import type { Clock } from '../messages.ts'
+import type { Store } from '../sessions.ts'
+
+export interface Embedding {
+  /** `NAME:HASH`, where the hash covers the initial state. */
+  readonly machine: string
+  readonly createStore: () => Store
+  /** Makes the commands in a line of the test log readable. */
+  readonly translateLogLine: (line: string) => string
+  /** Receives the errors that would otherwise end the process. */
+  readonly onFatal: (error: Error) => void
+}
+
+/** Undefined stands for the key/value store. */
+export type MachineId = string | undefined
+
+export function withMachine(id: string, machine: MachineId): string {
+  return machine === undefined ? id : `${id}@${machine}`
+}
+
+export function machineOf(id: string | undefined): MachineId {
+  return id?.split('@')[1]
+}
+
+/** Names the machine that was found, and how it differs from ours. */
+export function contrastMachines(found: MachineId, ours: MachineId): string {
+  const [foundName, ourName] = [found, ours].map((machine) =>
+    machine
+      ? `the machine "${querystring.unescape(machine.split(':')[0] ?? '')}"`
+      : 'the key/value store',
+  )
+  return foundName === ourName
+    ? `${foundName} with a different \`initial\`, which must never change`
+    : `${foundName}, not ${ourName}`
+}
+
+/** A setting as its user knows it: a flag of `serve`, or an option of `startReplica`. */
+export function settingName(name: string, machine: MachineId): string {
+  return machine === undefined ? `--${name}` : `\`${name}\``
+}
+
+/**
+ * Replicas forward commands below this path. Another cluster may have taken over a dead
+ * member's address, and it could ignore a header, but not an unknown path.
+ */
+export function forwardingPrefix(cluster: string): string {
+  return `/kv-of-${cluster}`
+}
+
+/** A clock whose timers pass their errors to `onError`. */
+export function guardClock(clock: Clock, onError: (error: Error) => void): Clock {
+  return {
+    ...clock,
+    setTimeout: (callback, ms) =>
+      clock.setTimeout(() => {
+        try {
+          callback()
+        } catch (error) {
+          onError(error as Error)
+        }
+      }, ms),
+  }
+}
