@@ -3,6 +3,7 @@ import { mkdir, open, rename, rm } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { onExit } from './cleanup.ts'
+import { ownsProcess } from './exit.ts'
 
 type Chunks = Iterable<string> | AsyncIterable<string>
 
@@ -16,7 +17,7 @@ export async function writeFileAtomic(file: string, chunks: Chunks): Promise<voi
   // Write straight to a pipe or device; a rename would replace it.
   if (stats && !stats.isFile()) return pipeline(chunks, createWriteStream(file))
   const tempFile = `${file}.${process.pid}.unfinished`
-  const unregister = onExit(() => rmSync(tempFile, { force: true }))
+  const unregister = ownsProcess ? onExit(() => rmSync(tempFile, { force: true })) : null
   try {
     // Create the file before pulling a chunk, so that it can't reappear after cleanup.
     const handle = await open(tempFile, 'w')
@@ -26,6 +27,6 @@ export async function writeFileAtomic(file: string, chunks: Chunks): Promise<voi
     await rm(tempFile, { force: true })
     throw error
   } finally {
-    unregister()
+    unregister?.()
   }
 }

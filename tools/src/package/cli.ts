@@ -9,7 +9,7 @@ import { execFileSync } from 'node:child_process'
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { isBuiltin } from 'node:module'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { build, type Metafile, type Plugin } from 'esbuild'
 import { ROOT } from '../cli/root.ts'
 import { HISTORY_PAGE, loadAssets, TIMELINE_PAGE } from '../viz/write/assets.ts'
@@ -17,12 +17,17 @@ import { HISTORY_PAGE, loadAssets, TIMELINE_PAGE } from '../viz/write/assets.ts'
 const OUT_DIR = join(ROOT, 'package')
 const PART = 'part7'
 const API_FILE = 'tools/src/package/api.ts'
+const LIBRARIES = {
+  replica: 'tools/src/replica/index.ts',
+  simulate: 'tools/src/simulate/index.ts',
+}
 
 const ENTRY_POINTS = {
   'raft-tutorial': `${PART}/src/operation/main.ts`,
   'raft-testlog-viz': 'tools/src/viz/cli.ts',
   'raft-linearizable': 'tools/src/linearizable/cli.ts',
   index: API_FILE,
+  ...LIBRARIES,
 }
 
 const COPIED_FILES = {
@@ -39,6 +44,8 @@ const { metafile } = await build({
   bundle: true,
   splitting: true,
   packages: 'external',
+  // The part's adapter imports the simulator through the workspace.
+  alias: { tools: './tools/src' },
   keepNames: true,
   format: 'esm',
   platform: 'node',
@@ -52,7 +59,7 @@ const { metafile } = await build({
 for (const [name, source] of Object.entries(COPIED_FILES)) {
   cpSync(join(ROOT, source), join(OUT_DIR, name), { recursive: true })
 }
-writeFileSync(join(OUT_DIR, 'index.d.ts'), emitDeclarations(API_FILE))
+writeDeclarations()
 for (const name of undeclaredDependencies(metafile)) {
   process.stderr.write(`error: add ${name} to "dependencies" in the root package.json\n`)
   process.exitCode = 1
@@ -81,9 +88,31 @@ function prebuiltAssets(): Plugin {
   }
 }
 
-/** The file's exported signatures must not refer to types from other files. */
-function emitDeclarations(file: string): string {
+/** The signatures in API_FILE must not refer to types from other files. */
+function writeDeclarations(): void {
   const outDir = mkdtempSync(join(tmpdir(), 'raft-types-'))
+  const declarationOf = (file: string) => file.replace(/\.ts$/, '.d.ts')
+  try {
+    emitDeclarations([API_FILE, LIBRARIES.replica], { outDir })
+    // It needs only the replica's types, and some of the simulator's can't be declared.
+    emitDeclarations([LIBRARIES.simulate], { outDir, noResolve: true })
+    cpSync(join(outDir, declarationOf(API_FILE)), join(OUT_DIR, 'index.d.ts'))
+    const needed = new Set(Object.values(LIBRARIES).map(declarationOf))
+    for (const file of needed) {
+      cpSync(join(outDir, file), join(OUT_DIR, 'types', file))
+      const text = readFileSync(join(outDir, file), 'utf8')
+      for (const [, path = ''] of text.matchAll(/from ['"](\..*)['"]/g))
+        needed.add(declarationOf(join(dirname(file), path)))
+    }
+  } finally {
+    rmSync(outDir, { recursive: true })
+  }
+}
+
+function emitDeclarations(
+  files: readonly string[],
+  options: { readonly outDir: string; readonly noResolve?: boolean },
+): void {
   const config = {
     extends: join(ROOT, 'tsconfig.json'),
     compilerOptions: {
@@ -92,21 +121,16 @@ function emitDeclarations(file: string): string {
       noEmit: false,
       // Type checking needs the workspace's @types packages.
       noCheck: true,
-      outDir,
       rootDir: ROOT,
       typeRoots: [join(ROOT, 'node_modules/@types')],
+      ...options,
     },
-    files: [join(ROOT, file)],
+    files: files.map((file) => join(ROOT, file)),
     include: [],
   }
-  try {
-    writeFileSync(join(outDir, 'tsconfig.json'), JSON.stringify(config))
-    const tsc = join(ROOT, 'node_modules/typescript/bin/tsc')
-    execFileSync(process.execPath, [tsc, '-p', outDir], { stdio: 'inherit' })
-    return readFileSync(join(outDir, file.replace(/\.ts$/, '.d.ts')), 'utf8')
-  } finally {
-    rmSync(outDir, { recursive: true })
-  }
+  writeFileSync(join(options.outDir, 'tsconfig.json'), JSON.stringify(config))
+  const tsc = join(ROOT, 'node_modules/typescript/bin/tsc')
+  execFileSync(process.execPath, [tsc, '-p', options.outDir], { stdio: 'inherit' })
 }
 
 /** Packages that the bundle imports but that npm would not install with it. */

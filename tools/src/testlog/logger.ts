@@ -1,7 +1,7 @@
 import { type DestinationStream, type Logger, type LoggerOptions, pino } from 'pino'
 
 /** A disabled logger. Pino replaces its methods with no-ops, so calls are free. */
-export const silentLogger: Logger = pino({ enabled: false })
+export const silentLogger: Logger = pino({ enabled: false }, { write() {} })
 
 /**
  * Creates the logger for one test. Timestamps come from the test's own clock, so in

@@ -69,7 +69,7 @@ for (const source of ['a tarball', 'a git URL'])
     ...exhaustiveUnless(source === 'a tarball'),
   }, async () => {
     const home = mkdtempSync(join(folder, 'home-'))
-    writeFileSync(join(home, 'package.json'), '{}')
+    writeFileSync(join(home, 'package.json'), '{ "type": "module" }')
     run(
       home,
       'npm',
@@ -105,4 +105,15 @@ for (const source of ['a tarball', 'a git URL'])
     expect(run(home, 'node', example)).toContain('not linearizable')
     const types = readFileSync(join(example, '../index.d.ts'), 'utf8')
     expect(types).toContain('export declare function checkHistory')
+
+    cpSync(join(ROOT, 'examples'), join(home, 'examples'), { recursive: true })
+    const compilerOptions = {
+      ...{ strict: true, module: 'nodenext', noEmit: true, types: ['node'] },
+      allowImportingTsExtensions: true,
+    }
+    writeFileSync(join(home, 'tsconfig.json'), JSON.stringify({ compilerOptions }))
+    const tool = (name: string) => join(ROOT, 'node_modules/.bin', name)
+    run(home, tool('tsc'))
+    run(home, tool('tsx'), 'examples/lock.test.ts')
+    expect(run(home, tool('tsx'), 'examples/failover.ts')).toContain('returned 6')
   })

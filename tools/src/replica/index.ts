@@ -1,0 +1,93 @@
+/** `raft-tutorial/replica`: a part 7 server in your program, running your state machine. */
+import { once, setMaxListeners } from 'node:events'
+import { NotDone } from '../../../part7/src/client.ts'
+import { startServer } from '../../../part7/src/operation/serve.ts'
+import { ReplicaClient, STOPPED } from './client.ts'
+import { encode, machineId } from './encoding.ts'
+import { translateLogLine } from './log-lines.ts'
+import { checkMachine, type Machine } from './machine.ts'
+import { MachineStore, STORE_LABELS } from './machine-store.ts'
+import { toServeOptions } from './options.ts'
+import { ReplicaTransport } from './transport.ts'
+
+export { NotDone, UnknownOutcome } from '../../../part7/src/client.ts'
+export { ApplyError, type Machine } from './machine.ts'
+
+export interface Replica<S extends object = object, C = unknown, R = unknown> {
+  /**
+   * Applies a command once, through the leader, and returns a copy of `apply`'s result.
+   *
+   * @throws NotDone if it never takes effect, UnknownOutcome if it may, or ApplyError.
+   */
+  submit(command: C): Promise<R>
+  /** A linearizable read, which returns a copy. The query must not change the state. */
+  read<T>(query: (state: Readonly<S>) => T): Promise<T>
+  /** Hands over leadership, closes the ports and unlocks the directory. */
+  stop(): Promise<void>
+  /** Resolves after `stop` or this server's removal, and rejects on a fatal error. */
+  readonly stopped: Promise<void>
+}
+
+/** Starts one server. Resolves once it listens, which is before there is a leader. */
+export async function startReplica<S extends object, C, R>(
+  machine: Machine<S, C, R>,
+  options: {
+    readonly id: number
+    /** Every server, as `ID=HOST:RAFT_PORT/HTTP_PORT,…`. */
+    readonly cluster: string
+    /** This server's own directory, created if it's missing. */
+    readonly data: string
+    /** In ms; [150, 300] by default. */
+    readonly electionTimeout?: readonly [min: number, max: number] | undefined
+    /** The host to bind to, if it differs from the one in `cluster`. */
+    readonly listen?: string | undefined
+    /** Paths of PEM files. Required outside loopback, unless `insecure` is set. */
+    readonly tls?:
+      | { readonly ca: string; readonly cert: string; readonly key: string }
+      | undefined
+    readonly insecure?: boolean | undefined
+    /** Receives role changes, warnings and errors. */
+    readonly log?: ((line: string) => void) | undefined
+  },
+): Promise<Replica<S, C, R>> {
+  checkMachine(machine)
+  const initial = encode(machine.initial, 'initial')
+  const serveOptions = toServeOptions(options)
+  const controller = new AbortController()
+  const { signal } = controller
+  // Each call in flight listens, and Node would print a warning.
+  setMaxListeners(0, signal)
+  const stopping = once(signal, 'abort')
+  const requestStop = () => controller.abort(new NotDone(STOPPED))
+  let failure: Error | null = null
+  const onFatal = (error: Error) => {
+    failure ??= error
+    serveOptions.logger.fatal(error.message)
+    controller.abort(error)
+  }
+  const server = await startServer({
+    ...serveOptions,
+    onRemoved: requestStop,
+    onRejected: onFatal,
+    embedding: {
+      machine: machineId(machine),
+      createStore: () => new MachineStore(machine, initial),
+      translateLogLine: (line) => translateLogLine(line, STORE_LABELS),
+      onFatal,
+    },
+  })
+  const transport = new ReplicaTransport(server, serveOptions, onFatal)
+  const state = () => (server.service.store as MachineStore).state as S
+  const { submit, read } = new ReplicaClient<S, C, R>(transport, state, signal)
+  const closed = stopping.then(async () => {
+    if (!failure) await server.handOver().catch(onFatal)
+    await server.stop().catch(onFatal)
+    await transport.close()
+  })
+  const stop = () => {
+    requestStop()
+    return closed
+  }
+  const stopped = closed.then(() => (failure ? Promise.reject(failure) : undefined))
+  return { submit, read, stop, stopped }
+}

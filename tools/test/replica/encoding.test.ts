@@ -1,0 +1,89 @@
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { counter } from '../../../examples/counter.ts'
+import { Sessions, toCommand } from '../../../part7/src/sessions.ts'
+import { seeded } from '../../src/harness/index.ts'
+import { decode, encode, machineId } from '../../src/replica/encoding.ts'
+import { MachineStore, toOperation } from '../../src/replica/machine-store.ts'
+
+// If one of these strings must change, existing directories need a migration.
+test('the stored format is pinned', () => {
+  const value = {
+    m: new Map([[1n, new Date(0)]]),
+    s: new Set(['<\ud800']),
+    a: [undefined, Number.NaN, Uint8Array.of(1)],
+  }
+  const text = String.raw`1:[{"m":1,"s":4,"a":6},["Map",2,3],["BigInt","1"],["Date","1970-01-01T00:00:00.000Z"],["Set",5],"\u003C\ud800",[-1,-3,7],["Uint8Array",8],["ArrayBuffer","AQ=="]]`
+  expect(encode(value, 'state')).toBe(text)
+  expect(decode(text)).toStrictEqual(value)
+  expect(() => decode('2:[1]')).toThrow('format version')
+  expect(machineId(counter)).toMatchInlineSnapshot(`"counter:9abb615f9b20"`)
+
+  const sessions = new Sessions(
+    undefined,
+    new MachineStore(counter, encode(counter.initial, '')),
+  )
+  const entry = { ...toOperation(encode(5, '')), session: [1, 1, 0] } as never
+  sessions.apply({ op: 'register' }, 1, 1)
+  sessions.apply(entry, 2, 1)
+  expect(`${toCommand(entry)}\n${sessions.digest()}`).toMatchInlineSnapshot(`
+    "{"op":"append","key":"command","value":"1:[5]","session":[1,1,0]}
+    {"time":{"now":0,"term":1,"termBeganAt":0}}
+    {"session":{"client":1,"usedAt":0,"acknowledged":0}}
+    {"answer":[1,1,{"kind":"changed","version":2,"previous":"{\\"result\\":\\"1:[5]\\"}"},1390620866]}
+    {"pair":[0,5,"state=1:[{\\"count\\":1},5]"]}
+    "
+  `)
+})
+
+test('plain data survives encoding and UTF-8', () => {
+  const data = fc.anything({
+    ...{
+      withBigInt: true,
+      withDate: true,
+      withMap: true,
+      withSet: true,
+      withTypedArray: true,
+      withNullPrototype: true,
+    },
+    key: fc.string().filter((key) => key !== '__proto__'),
+    stringUnit: fc.nat(0xffff).map((code) => String.fromCharCode(code)),
+    maxDepth: 3,
+  })
+  const roundTrips = (value: unknown) => {
+    expect(decode(Buffer.from(encode(value, '')).toString())).toEqual(value)
+  }
+  fc.assert(fc.property(data, roundTrips), seeded(100))
+})
+
+const chain = (length: number) =>
+  Array.from({ length }).reduce((next) => ({ next }), null)
+
+test.each(
+  [
+    [[() => 1], '[0] is a function'],
+    [new Map([['a', new (class Job {})()]]), ".get('a') is an instance of Job"],
+    [new (class Index extends Map {})(), ' is an instance of Index'],
+    [new Set([Buffer.of(1)]), '[0] is an instance of Buffer'],
+    [Object.create({ inherited: 1 }), ' is an instance of a custom prototype'],
+    [Object.defineProperty({}, 'size', { get: () => 1 }), '.size is a getter'],
+    [Object.defineProperty({}, 'a b', { value: 1 }), "['a b'] is not enumerable"],
+    [Object.assign([], { total: 1 }), '.total is an extra property'],
+    [JSON.parse('{"__proto__":1}'), '.__proto__ is a key'],
+    [chain(1001), '.next.next'],
+  ].map(([x, message]) => ({ x, message })),
+)('rejects state.x$message', ({ x, message }) => {
+  expect(() => encode({ x }, 'state')).toThrow(`state.x${message}`)
+})
+
+test('a snapshot keeps a long, deep and cyclic state as it was when it began', () => {
+  const state = { count: 0, text: '😀.'.repeat(40_000), deep: chain(1000), self: {} }
+  state.self = state
+  const source = new MachineStore(counter, encode(state, ''))
+  const chunks = new Sessions(undefined, source).snapshot(100)
+  source.execute(encode(1, ''))
+  const target = new MachineStore(counter, encode({}, ''))
+  const sessions = new Sessions(undefined, target)
+  for (const chunk of chunks) sessions.restore(Buffer.from(chunk).toString(), sessions)
+  expect(encode(target.state, '')).toBe(encode(state, ''))
+})

@@ -1,0 +1,136 @@
+// @module-tag slow
+import { randomInt } from 'node:crypto'
+import { existsSync } from 'node:fs'
+import { expect, test } from 'vitest'
+import { counter } from '../../../examples/counter.ts'
+import { encode } from '../../src/replica/encoding.ts'
+import { simulate } from '../../src/simulate/index.ts'
+import { MachineRun } from '../../src/simulate/machine-run.ts'
+import { tempDir } from './fixtures.ts'
+
+type Apply = (state: { n: number; x: unknown }, digit: number) => unknown
+
+const command = (random: () => number) => Math.floor(random() * 10)
+const run = (apply: Apply, options = {}) =>
+  simulate(
+    { name: 'test', initial: { n: 0, x: null }, apply },
+    { command, outDir: tempDir(), ...options },
+  )
+const fail = () => {
+  throw new Error('no')
+}
+const IDLE = Object.freeze({ kind: 'idle' })
+const outside = { n: 0, last: 0, calls: 0 }
+
+test.each<[string, Apply, RegExp, object?]>([
+  ['a clock that is only compared', () => Date.now() > 0, /^Deterministic.*Date.now/],
+  ['the current year', () => new Date().getFullYear(), /^Deterministic.*new Date/],
+  ['a rare coin', () => Math.random() < 1e-9, /^Deterministic.*Math.random/],
+  ['a timer', () => process.hrtime.bigint() > 0, /^Deterministic.*hrtime/],
+  ['untrapped randomness', (s) => (s.n = randomInt(2)), /^No Outside.*state.n is \d on/],
+  [
+    'an outside counter',
+    () => outside.n++,
+    /^No Outside.*result is 0 on server \d, but 1/,
+  ],
+  [
+    'an outside register',
+    (_, d) => (d < 5 ? Reflect.set(outside, 'last', d) : outside.last),
+    /^No Outside/,
+  ],
+  [
+    'a class instance',
+    (s) => Reflect.set(s, 'x', new (class Job {})()),
+    /^Snapshots.*state.x is an instance of Job/,
+  ],
+  [
+    'an object’s identity',
+    (s) => (s.x === IDLE ? s.n++ : Reflect.set(s, 'x', IDLE)),
+    /^Snapshots.*state.n is 1.*but 0/,
+  ],
+  ['a throw after a change', (s) => ++s.n > 2 && fail(), /^Atomic.*state.n from 2 to 3/],
+  ['an unstorable result', () => [fail], /^Storable.*result\[0\] is a function/],
+  ['a promise', () => Promise.reject(1), /must be synchronous/],
+  [
+    'a false invariant',
+    (s) => s.n++,
+    /^Your.*false for \{ n: 4/,
+    { invariant: ({ n }: { n: number }) => n < 4 },
+  ],
+  [
+    'a throwing invariant',
+    () => 1,
+    /^Your.*before any command.*"no"/,
+    { invariant: fail },
+  ],
+  [
+    'an async invariant',
+    () => 1,
+    /must be synchronous/,
+    { invariant: async () => fail() },
+  ],
+  [
+    'an unstorable command',
+    () => 1,
+    /command.fail is a function/,
+    { command: () => ({ fail }) },
+  ],
+  ['commands that all throw', fail, /no command ever succeeded.*"no"/, { seed: 2 }],
+])('catches %s', async (_, apply, message, options) => {
+  const globals = () => [Date, Date.now, Math.random, process.hrtime, performance.now]
+  const before = globals()
+  const error = await run(apply, options).catch((error) => error)
+  expect(error?.message).toMatch(message)
+  expect(error.seed).toBeTypeOf('number')
+  expect(existsSync(error.timeline)).toBe(true)
+  expect(globals()).toEqual(before)
+})
+
+test.each<[string, Apply]>([
+  ['validation that throws first', (s, d) => (d < 5 ? fail() : s.n++)],
+  [
+    'dates, maps and big integers',
+    (s, d) => (s.x = new Map([[BigInt(d), new Date(Date.UTC(2000, d))]])),
+  ],
+  [
+    'a shared constant in a cyclic state',
+    (s) => (s.x = { root: s, jobs: [IDLE, Object(s.x).jobs?.[0]] }),
+  ],
+])('accepts %s', async (_, apply) => {
+  await expect(run(apply, { seeds: 3 })).resolves.toBeUndefined()
+})
+
+test('a seed replays its failure', async () => {
+  const options = { invariant: ({ n }: { n: number }) => n < 30, outDir: tempDir() }
+  const add: Apply = (state, digit) => (state.n += digit)
+  const { seed, message } = await run(add, options).catch((error) => error)
+  await expect(run(add, { ...options, seed })).rejects.toMatchObject({ seed, message })
+})
+
+test('the log of a failure that never repeats ends in it, and shows the user’s commands', async () => {
+  const machine = { ...counter, apply: () => (++outside.calls === 150 ? 'odd' : 'fine') }
+  const subject = {
+    machine,
+    initial: encode({}, ''),
+    command: () => ({ add: 1 }),
+    invariant: undefined,
+  }
+  const run = new MachineRun(subject, 1)
+  const violation = await run.run()
+  const lines = (await run.log(violation as never)).map(String)
+  expect(lines.slice(-4).map((line) => JSON.parse(line))).toMatchObject([
+    { event: 'apply', command: '{ add: 1 }' },
+    { event: 'check', msg: violation?.message },
+    { teardown: true },
+    { event: 'test-end', status: 'fail' },
+  ])
+  expect(lines.join('')).toContain(`"result":"'fine'"`)
+  expect(lines.filter((line) => /\bput\b|previous|1:\[/i.test(line))).toEqual([])
+})
+
+test.each([{ seeds: 0 }, { seed: 1.5 }, { command: 1 }, { invariants: fail }])(
+  'rejects the option %o',
+  async (options) => {
+    await expect(run(() => 1, options)).rejects.toThrow(Object.keys(options)[0])
+  },
+)
