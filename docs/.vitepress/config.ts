@@ -28,6 +28,7 @@ const CHAPTERS = [
   { text: 'Part 5: Sessions and reads', link: '/part5' },
   { text: 'Part 6: Snapshots', link: '/part6' },
   { text: 'Part 7: Membership changes', link: '/part7' },
+  { text: 'Your own state machine', link: '/own-machine' },
   { text: 'Raft in production', link: '/production' },
 ]
 const GUIDES = [
