@@ -12,6 +12,7 @@ async function serve(
 ): Promise<void> {
   const replica = await startReplica(counter, { id: Number(id), cluster, data })
   replica.stopped.then(() => process.exit(), fail)
+  if (process.stdin.isTTY) console.log(`server ${id} is listening; type an amount`)
   for await (const line of createInterface({ input: process.stdin })) {
     console.log(await replica.submit(Number(line)).catch(String))
   }

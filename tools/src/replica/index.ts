@@ -67,7 +67,10 @@ export async function startReplica<S extends object, C, R>(
   }
   const server = await startServer({
     ...serveOptions,
-    onRemoved: requestStop,
+    onRemoved() {
+      serveOptions.logger.info('removed from the cluster; stopping')
+      requestStop()
+    },
     onRejected: onFatal,
     embedding: {
       machine: machineId(machine),

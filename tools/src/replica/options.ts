@@ -33,7 +33,7 @@ const SCHEMA = z.strictObject({
   cluster: text,
   data: text,
   electionTimeout: z
-    .tuple([timeoutMs, timeoutMs])
+    .tuple([timeoutMs, timeoutMs], 'expected [min, max] in ms, such as [150, 300]')
     .refine(([min, max]) => min <= max, 'expected [min, max]')
     .optional(),
   listen: text.optional(),

@@ -12,12 +12,15 @@ const CONTAINERS = new Set(['Object', 'Array', 'Map', 'Set', 'Date', 'RegExp'])
 const BINARY = /^(ArrayBuffer|(Big)?(Int|Uint)\d+(Clamped)?Array|Float(32|64)Array)$/
 
 /** A value on one line, for messages and timelines. */
-export function show(value: unknown): string {
-  return clip(inspect(value, { depth: 4, compact: true, breakLength: Infinity }))
+export function show(value: unknown, maxLength = MAX_SHOWN_LENGTH): string {
+  return clip(
+    inspect(value, { depth: 4, compact: true, breakLength: Infinity }),
+    maxLength,
+  )
 }
 
-function clip(text: string): string {
-  return text.length > MAX_SHOWN_LENGTH ? `${text.slice(0, MAX_SHOWN_LENGTH)}…` : text
+function clip(text: string, maxLength = MAX_SHOWN_LENGTH): string {
+  return text.length > maxLength ? `${text.slice(0, maxLength)}…` : text
 }
 
 /** Unlike `instanceof`, this works across the realms that some test runners create. */
@@ -60,6 +63,7 @@ function search(value: unknown, seen: Set<object>, depth: number): Problem | nul
   const className = prototype ? classNameOf(prototype) : 'Object'
   if (className !== kind || !CONTAINERS.has(kind)) {
     if (className === kind && BINARY.test(kind)) return null
+    if (/Iterator|Generator/.test(kind)) return { path: '', what: 'an iterator' }
     return { path: '', what: `an instance of ${className || 'a custom prototype'}` }
   }
   for (const key of Reflect.ownKeys(value)) {

@@ -77,7 +77,10 @@ export class ReplicaTransport extends HttpTransport {
     if (answer.outcome !== 'not done') return answer
     const { outcome, leaderId } = answer
     // Any server takes commands, so "not the leader" would mislead if there is none.
-    const { reason } = this.server.service.refusalOf('follower') ?? answer
+    const isLeaderless = this.server.membership.view().leader === null
+    const reason = isLeaderless
+      ? 'there is no leader; check that a majority of `cluster` is running'
+      : answer.reason
     const leader = leaderId === null ? null : this.server.membership.httpOf(leaderId)
     return { outcome, reason, leader: leader ?? null }
   }

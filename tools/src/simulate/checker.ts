@@ -31,6 +31,8 @@ export interface Lineage {
 
 /** How often a difference must repeat before we blame the snapshot rather than chance. */
 const REPEATS = 10
+/** How much of a state that violates the invariant is shown, in characters. */
+const MAX_STATE_LENGTH = 1_000
 
 export class MachineChecker {
   /** By log index, the copy's state before the command, and the command's effect on it. */
@@ -99,7 +101,7 @@ export class MachineChecker {
     }
     throw new InvariantViolation(
       'Your Invariant',
-      `${when} \`invariant\` ${verdict} for ${show(decode(state))}`,
+      `${when} \`invariant\` ${verdict} for ${show(decode(state), MAX_STATE_LENGTH)}`,
     )
   }
 }

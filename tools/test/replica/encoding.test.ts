@@ -70,6 +70,7 @@ test.each(
     [Object.defineProperty({}, 'a b', { value: 1 }), "['a b'] is not enumerable"],
     [Object.assign([], { total: 1 }), '.total is an extra property'],
     [JSON.parse('{"__proto__":1}'), '.__proto__ is a key'],
+    [new Map().values(), ' is an iterator'],
     [chain(1001), '.next.next'],
   ].map(([x, message]) => ({ x, message })),
 )('rejects state.x$message', ({ x, message }) => {

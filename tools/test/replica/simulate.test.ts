@@ -108,7 +108,7 @@ test('a seed replays its failure', async () => {
 })
 
 test('the log of a failure that never repeats ends in it, and shows the user’s commands', async () => {
-  const machine = { ...counter, apply: () => (++outside.calls === 150 ? 'odd' : 'fine') }
+  const machine = { ...counter, apply: () => (++outside.calls === 20 ? 'odd' : 'fine') }
   const subject = {
     machine,
     initial: encode({}, ''),
