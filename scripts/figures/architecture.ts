@@ -26,6 +26,7 @@ function moduleLayers(): string[] {
   ]
   return [
     ...moduleBox(24, 20, 288, 'grade exercise', 'exercises and their grader'),
+    ...moduleBox(328, 20, 200, 'simulate replica', 'your own state machine'),
     ...moduleBox(24, 86, 136, 'dotest', 'test and timeline'),
     ...moduleBox(176, 86, 136, 'gallery puzzle', 'known bugs'),
     ...moduleBox(328, 86, 200, 'checks diff mutants', 'checks on the parts'),
