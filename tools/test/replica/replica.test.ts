@@ -279,18 +279,22 @@ test.each([
 ] as const)(
   'a disk failure in %s arrives through `stopped`',
   async (_, size, method) => {
-    const { at, ids, options } = await startCounters(size)
+    const { at, http, options } = await startCounters(size)
+    // A follower, if there is one.
+    const id = ((await statusAt(http(0))).leader + 1) % size
     const failure = new Error('the disk is gone')
-    const write = vi.spyOn(FileStorage.prototype, method).mockImplementation(() => {
-      throw failure
-    })
+    const original = FileStorage.prototype[method]
+    const write = vi.spyOn(FileStorage.prototype, method)
     onTestFinished(() => write.mockRestore())
-    await expect(at(0).submit(0)).rejects.toThrow(UnknownOutcome)
-    for (const id of ids) await expect(at(id).stopped).rejects.toBe(failure)
-    await expect(at(0).submit(1)).rejects.toBe(failure)
-    await expect(at(0).read(() => 1)).rejects.toBe(failure)
+    write.mockImplementation(function (this: { file: string }, ...args: unknown[]) {
+      if (this.file.startsWith(options(id).data)) throw failure
+      Reflect.apply(original, this, args)
+    })
+    await expect(at(id).submit(0)).rejects.toThrow(UnknownOutcome)
+    await expect(at(id).stopped).rejects.toBe(failure)
+    await expect(at(id).submit(1)).rejects.toBe(failure)
+    await expect(at(id).read(() => 1)).rejects.toBe(failure)
     write.mockRestore()
-    const [restarted] = await Promise.all(ids.map((id) => start(counter, options(id))))
-    expect(await restarted?.submit(1)).toBe(size + 1)
+    expect(await (await start(counter, options(id))).submit(1)).toBe(size + 1)
   },
 )
