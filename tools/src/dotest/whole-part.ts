@@ -1,7 +1,6 @@
 /** Runs many tests at once, and sums them up in a few lines. */
 import { colorize, printLine } from '../cli/print.ts'
 import { showProgress } from '../cli/progress.ts'
-import { isExerciseOrPuzzle } from '../parts/find.ts'
 import { printTestResult } from './print.ts'
 import {
   isRunaway,
@@ -31,12 +30,15 @@ export async function runInStages(
     ruleTests.includes(name) ? 0 : operationTests.includes(name) ? 2 : 1
   const progress = await showProgress('{bar} {value} of {total} tests', names.length)
   const failures: TestFailure[] = []
+  // A script may look for any test's result.
+  const listsAll = !process.stdout.isTTY && !process.env.RAFT_BRIEF
   let [passed, failed] = [0, 0]
   const listener: TestRunListener = {
     onPrint,
     onTestEnd(name, hasPassed, durationMs) {
       if (hasPassed) passed += 1
-      else if (++failed <= MAX_LISTED_FAILURES) {
+      else failed += 1
+      if (listsAll || (!hasPassed && failed <= MAX_LISTED_FAILURES)) {
         progress.stop()
         printTestResult(name, hasPassed, durationMs)
       }
@@ -52,25 +54,21 @@ export async function runInStages(
   } finally {
     progress.stop()
   }
-  if (failed > MAX_LISTED_FAILURES)
+  if (!listsAll && failed > MAX_LISTED_FAILURES)
     printLine(`… and ${failed - MAX_LISTED_FAILURES} more`)
   return { passed, failures }
 }
 
 export function printTotals(
-  part: string,
-  { passed, failures, quick, slow }: Results & Record<'quick' | 'slow', number>,
+  title: string,
+  total: number,
+  { passed, failures }: Results,
 ): void {
-  const notRun = quick - passed - failures.length
+  const notRun = total - passed - failures.length
   const counts = [
     failures.length > 0 && colorize('red', `${failures.length} failed`),
     colorize('green', `${passed} passed`),
     notRun > 0 && `${notRun} not run`,
   ]
-  printLine(`\n${part}: ${counts.filter(Boolean).join(', ')}`)
-  if (slow === 0) return
-  const command = isExerciseOrPuzzle(part)
-    ? `./dotest.sh ${part} 'NAME'`
-    : `npm run test:all -- ${part}`
-  printLine(`Slow tests were left out (${slow}). To run them: ${command}`)
+  printLine(`\n${title}: ${counts.filter(Boolean).join(', ')}`)
 }
