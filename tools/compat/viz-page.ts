@@ -120,12 +120,7 @@ export {
   type HideReason,
   NO_FILTERS,
 } from '../src/viz/page/filter.ts'
-export {
-  helpDialog,
-  /** @deprecated */
-  renderLegend as legend,
-  renderLegend,
-} from '../src/viz/page/help.ts'
+export { helpDialog } from '../src/viz/page/help.ts'
 export {
   /** @deprecated */
   type BarBox as Box,
@@ -229,3 +224,8 @@ export {
   /** @deprecated */
   type PageWriterOptions as PagesOptions,
 } from '../src/viz/page-writer.ts'
+export {
+  /** @deprecated */
+  renderLegend as legend,
+  renderLegend,
+} from './viz-page-forms.ts'

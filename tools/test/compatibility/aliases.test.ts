@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Search, SearchedServer, State } from 'tools/every/server'
 import type { SymbolToWrite } from 'tools/exercise/plan'
-import { expect, expectTypeOf, onTestFinished, test } from 'vitest'
+import { expect, expectTypeOf, onTestFinished, test, vi } from 'vitest'
 import type { KvResults } from '../../bench/kv.ts'
 import type { RoundSummary } from '../../src/chaos/shards.ts'
 import { ROOT } from '../../src/cli/root.ts'
@@ -71,4 +71,39 @@ test('drawArrows still takes four arguments', async () => {
   const { drawArrows } = await import(specifier)
   const context = { canvas: {}, clearRect() {} }
   expect(() => drawArrows(context, [], {}, 0)).not.toThrow()
+})
+
+test('the page takes the arguments of 294ba7f7 and of c0376171', {
+  tags: 'slow',
+}, async () => {
+  const [{ violationBox, warningBox }, { legend }, { MemberIds }] = await Promise.all(
+    ['findings', 'help', 'member-ids']
+      .map((name) => `tools/viz/page/${name}`)
+      .map((specifier) => import(specifier)),
+  )
+  const createElement = () =>
+    Object.assign([], {
+      append: Array.prototype.push,
+      setAttribute() {},
+      addEventListener() {},
+    })
+  vi.stubGlobal('document', { createElement, createElementNS: createElement })
+  onTestFinished(() => void vi.unstubAllGlobals())
+
+  const evidence = [{ file: 'a.log', line: 1, row: 0, text: 'its line' }]
+  const found = [{ invariant: 'Election Safety', message: 'two leaders', evidence }]
+  const analysis = { violations: found, warnings: found }
+  for (const first of [[], [{ header: {} }]]) {
+    expect(`${violationBox(...first, analysis, () => {})}`).toContain('its line')
+    expect(`${warningBox(...first, analysis, () => {})}`).toContain('1 warning')
+  }
+  const showsClients = (header: object) =>
+    `${legend(null, { methods: [], outsiders: [], ...header })}`.includes(
+      'client operation',
+    )
+  const headers = [{ lanes: [] }, { lanes: [{ kind: 'client' }] }, { operations: [{}] }]
+  expect(headers.map(showsClients)).toEqual([false, true, true])
+  const hash = '0123456789abcdef'
+  for (const servers of [new Map([['a', [`${hash} leads`]]]), [{ label: 'a', hash }]])
+    expect(new MemberIds(servers).toIds('a')).toBe(hash)
 })

@@ -14,8 +14,12 @@ type Select = (row: number) => void
 
 /** The first violation in full, and the rest and any warnings behind disclosures. */
 export function violationBox(
-  timeline: Timeline,
-  { violations: [first, ...rest], warnings, omitted = 0 }: Analysis,
+  timeline: Timeline | null,
+  {
+    violations: [first, ...rest],
+    warnings,
+    omitted = 0,
+  }: Pick<Analysis, 'violations' | 'warnings' | 'omitted'>,
   select: Select,
 ): HTMLElement | null {
   if (!first) return null
@@ -29,7 +33,7 @@ export function violationBox(
 }
 
 export function warningBox(
-  timeline: Timeline,
+  timeline: Timeline | null,
   { warnings }: Analysis,
   select: Select,
 ): HTMLElement | null {
@@ -39,7 +43,7 @@ export function warningBox(
 
 /** A disclosure that counts the findings and names their invariants; null for none. */
 export function findingsList(
-  timeline: Timeline,
+  timeline: Timeline | null,
   noun: string,
   findings: readonly Violation[],
   select: Select,
@@ -66,7 +70,7 @@ export function findingsList(
 }
 
 function renderFinding(
-  timeline: Timeline,
+  timeline: Timeline | null,
   { invariant, message, evidence }: Violation,
   select: Select,
 ): HTMLElement {
@@ -90,13 +94,13 @@ export function definitionLine(invariant: string): HTMLElement | null {
 }
 
 function evidenceLine(
-  timeline: Timeline,
+  timeline: Timeline | null,
   { file, line, row, text }: Evidence,
   select: Select,
 ): HTMLElement {
   // Our own lines are JSON, which nobody wrote to be read.
   const quote =
-    timeline.header.source === 'raft'
+    timeline?.header.source === 'raft'
       ? `${authorName(timeline, row)}: ${rowText(timeline, row)[2]}`
       : escapeControlChars(shorten(text, MAX_LINE_LENGTH))
   return h(

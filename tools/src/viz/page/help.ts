@@ -35,8 +35,8 @@ export function renderLegend(
     operations,
     outsiders,
   }: Pick<TimelineHeader, 'methods' | 'operations' | 'outsiders'>,
+  hasClients = operations.length > 0,
 ): HTMLElement {
-  const hasClients = operations.length > 0
   return h(
     'details',
     { class: 'legend' },
