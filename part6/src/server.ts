@@ -7,6 +7,7 @@
  * default and trusts anyone who can reach it.
  */
 import * as grpc from '@grpc/grpc-js'
+import { limitHandshakes } from './handshake.ts'
 import type {
   AppendEntriesArgs,
   AppendEntriesReply,
@@ -234,8 +235,8 @@ export class Server {
   }
 
   /**
-   * Opens a stream once the channel is ready. gRPC backs off after a failure, but would
-   * wait forever for a peer that vanished during a handshake, so then we start over.
+   * Opens a stream once the channel is ready. If that takes long, we start over: after
+   * an outage, TCP's next attempt to connect can be a minute away.
    */
   private openSoon(link: PeerConnection): void {
     const { client } = link
@@ -359,6 +360,7 @@ export class Server {
 
 function createClient(address: string): TransportClient {
   const credentials = grpc.credentials.createInsecure()
+  limitHandshakes(credentials, CONNECT_TIMEOUT_MS)
   const client = new TransportService(address, credentials, CHANNEL_OPTIONS)
   return client as unknown as TransportClient
 }

@@ -400,7 +400,8 @@ test('a peer that vanished during a handshake is reached when it returns', {
   const timing = { electionTimeout: [60_000, 60_000] as const }
   const [leader, follower] = [
     newServer(0, { members }),
-    newServer(1, { members, timing }),
+    // It doesn't call the leader, as if its own connection were stuck too.
+    newServer(1, { members, timing, raftAddressOf: () => '127.0.0.1:1' }),
   ]
   const link = new Link()
   onTestFinished(() => link.close())
