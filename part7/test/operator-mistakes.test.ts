@@ -351,6 +351,52 @@ describe('an operator', () => {
     await op.expectNothingLost()
   })
 
+  operatorScenario('restarts the founder first, without its data', 3, async (dc) => {
+    const [founder, ...joiners] = dc.hosts as [Host, Host, Host]
+    const op = new Operator(dc)
+    const alone = { own: memberAt(0), cluster: [memberAt(0)] }
+    const join = (host: Host) =>
+      dc.start(host, { own: memberAt(host.number), join: [alone.own.http] })
+    dc.start(founder, alone)
+    joiners.forEach(join)
+    await op.settle()
+    for (const host of dc.hosts) dc.stop(host)
+    await dc.wait(200)
+    founder.directory = new Directory()
+    dc.start(founder, alone)
+    await dc.until('it founds a second cluster', () => op.hasRival(op.cluster))
+    join(joiners[0])
+    await dc.until('one alone gives up', () => /exits: .* aside/.test(joiners[0].output))
+    for (const host of joiners) {
+      join(host)
+      await dc.wait(1_000, 4_000)
+    }
+    for (const { output } of joiners) {
+      expect(output).toContain('Two clusters')
+      expect(output).not.toContain('exits')
+    }
+    await op.remove(founder)
+    await op.add(founder)
+    await op.expectNothingLost()
+  })
+
+  mistake('adds a server that is still asking its peers', async (op, hosts) => {
+    const { dc } = op
+    const [silent, first, second, spare] = hosts
+    await op.settle()
+    dc.inject({ kind: 'disconnect', server: silent.number }, Infinity)
+    await dc.wait(2_000)
+    // The leader's response is out of date by the time that the silent peer times out.
+    const own = op.newMember(spare)
+    dc.start(spare, op.commandFor(own, '--cluster'))
+    await dc.wait(100)
+    expect(await dc.admin([first, second], (admin) => admin.add(own), 1_500)).toBeNull()
+    await dc.wait(2_000)
+    expect(spare.output).not.toMatch(/joining the cluster|old copy/)
+    op.members.push(spare)
+    await op.remove(silent)
+  })
+
   mistake('starts over while an old server runs', async (op, [host, other, old]) => {
     const { dc } = op
     for (const each of [host, other]) dc.stop(each)
@@ -361,7 +407,7 @@ describe('an operator', () => {
     dc.start(host, host.command as CommandLine)
     await dc.until('it still stops', () => NO_DATA.test(host.output))
     expect(host.output).toContain(memberAt(old.number).http)
-    expect(host.output).toContain('delete its directory')
+    expect(host.output).toContain('move its directory aside')
     // Either way, it becomes a member of the new cluster.
     await op.restartEmpty(dc.pick([host, other, old], [other, old]))
     dc.acknowledged.delete(op.cluster)

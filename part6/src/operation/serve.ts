@@ -12,7 +12,7 @@ import type { Timing } from '../raft.ts'
 import { type Carry, Server } from '../server.ts'
 import { KeyValueService } from '../service.ts'
 import { FileStorage, StorageError } from '../storage.ts'
-import { listenOnAll, waitUntilListening } from './bind.ts'
+import { listenOnAll, waitUntilListening, warnIfPartlyTaken } from './bind.ts'
 import { StartError } from './errors.ts'
 import { TestLog } from './feed.ts'
 import { assertCompatibleDirectory, createDataDirectory, LOG_FILE } from './folder.ts'
@@ -127,8 +127,9 @@ export class KeyValueServer {
     const { raft, http } = this.ownMember
     const { listen = hostOf(http) } = this.options
     const raftAddress = `${listen}:${portOf(raft)}`
-    await waitUntilListening('Raft', raftAddress, this.raftServer.listen(raftAddress))
     const httpAddress = `${listen}:${portOf(http)}`
+    await warnIfPartlyTaken({ peers: raftAddress, clients: httpAddress }, logger)
+    await waitUntilListening('Raft', raftAddress, this.raftServer.listen(raftAddress))
     const listening = listenOnAll(this.http, httpAddress)
     await waitUntilListening('HTTP', httpAddress, listening)
     this.httpListeners = await listening

@@ -3,8 +3,8 @@
 import { once } from 'node:events'
 import { createServer, get } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { describe, expect, onTestFinished, test } from 'vitest'
-import { listenOnAll } from '../../src/operation/bind.ts'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { listenOnAll, warnIfPartlyTaken } from '../../src/operation/bind.ts'
 import { resolveNamesTo } from '../support/names.ts'
 
 /** Reserved for documentation, so no machine has it. */
@@ -44,9 +44,23 @@ describe.runIf(process.platform === 'linux')('a name with several addresses', ()
     await expect.poll(() => statusAt('127.0.0.2', port)).toBe(200)
   })
 
-  test('is an error if another program has one, or this machine has none', async () => {
+  test('gets a warning if another program has one', async () => {
     const { port } = await start(['127.0.0.2'])
-    await expect(start(['127.0.0.3', '127.0.0.2'], port)).rejects.toThrow('EADDRINUSE')
+    const addresses = ['127.0.0.2', FOREIGN, '127.0.0.3']
+    resolveNamesTo(addresses)
+    const warn = vi.fn()
+    await warnIfPartlyTaken(
+      { peers: 'raft.test:0', clients: `raft.test:${port}` },
+      { warn },
+    )
+    expect(warn.mock.calls).toEqual([[expect.stringContaining(`at 127.0.0.2:${port}`)]])
+    await start(addresses, port)
+    expect(await statusAt('127.0.0.3', port)).toBe(200)
+  })
+
+  test('is an error if none is free on this machine', async () => {
+    const { port } = await start(['127.0.0.2'])
+    await expect(start(['127.0.0.2', FOREIGN], port)).rejects.toThrow('EADDRINUSE')
     await expect(start([FOREIGN])).rejects.toThrow('EADDRNOTAVAIL')
   })
 })

@@ -31,7 +31,9 @@ import { RateLimitedWarnings } from './warnings.ts'
 const FOUNDING_DELAY_MS = 3_000
 /** A lone founder has nobody to ask, but its cluster may have grown and be calling. */
 const LONE_FOUNDING_DELAY_MS = 500
-/** How often to ask peers during that time, and after it. */
+/** How long its own members get to appear, if `--join` leads to another cluster. */
+const QUORUM_DELAY_MS = 5_000
+/** How often to ask peers during the founding delay, and after it. */
 const EAGER_INTERVAL_MS = 100
 const IDLE_INTERVAL_MS = 1_000
 /** How long to wait to be added before deciding again. The leader keeps working on it. */
@@ -43,7 +45,10 @@ export interface BootstrapOptions {
   readonly members: readonly Member[]
   /** Servers to contact in order to join the cluster. */
   readonly join: readonly string[]
-  /** Called when the cluster turns this server away. It no longer takes part. */
+  /**
+   * Called when the cluster turns this server away; stop the server then. By default, it
+   * stops itself, and `startServer` throws if the directory was turned away before.
+   */
   readonly onRejected?: (error: Error) => void
   readonly logger: Logger
   /** @internal */
@@ -148,6 +153,13 @@ export class Bootstrap implements ClusterIdentity {
     this.decide(null)
   }
 
+  /** Asks the peers now whether an earlier rejection still holds. @throws StartError */
+  async checkRejection(own: Member): Promise<void> {
+    if (!this.stored.rejection(this.isEmpty)) return
+    const { peers, failures } = await this.askPeers(own, this.options.members)
+    this.decide(peers, failures)
+  }
+
   /**
    * @param said the servers in `--cluster`, if that was given.
    * @throws NotDone or StartError, after it has stopped Raft and called `onRejected`.
@@ -165,7 +177,8 @@ export class Bootstrap implements ClusterIdentity {
     const { clock } = this.network
     const { members, join, logger } = this.options
     const { signal } = this.stopController
-    const delayMs = members.length === 1 ? LONE_FOUNDING_DELAY_MS : FOUNDING_DELAY_MS
+    const foundingMs = members.length === 1 ? LONE_FOUNDING_DELAY_MS : FOUNDING_DELAY_MS
+    const delayMs = join.length > 0 ? QUORUM_DELAY_MS : foundingMs
     const eagerUntil = clock.now() + FOUNDING_DELAY_MS
     let silentSince = clock.now()
     let hasAsked = false
@@ -175,7 +188,8 @@ export class Bootstrap implements ClusterIdentity {
       if (signal.aborted) return
       // Responses from before it became a member would deny that it is one.
       if (isStarted !== this.isStarted) continue
-      if (peers.some(({ cluster }) => cluster)) silentSince = clock.now()
+      const needsQuorum = this.decision.state === 'wait' && this.decision.needsQuorum
+      if (!needsQuorum && peers.some(({ cluster }) => cluster)) silentSince = clock.now()
       const decision = this.decide(peers, failures, clock.now() >= silentSince + delayMs)
       const isEager = clock.now() < eagerUntil
       if (!isEager || join.length > 0) this.explainDelay(peers, failures)
@@ -188,7 +202,9 @@ export class Bootstrap implements ClusterIdentity {
       const pauseMs = isEager || through ? EAGER_INTERVAL_MS : IDLE_INTERVAL_MS
       await new Promise<void>((resolve) => clock.setTimeout(resolve, pauseMs))
     } while (!signal.aborted && !this.isSettled(own))
-    if (!hasAsked || signal.aborted) return
+    if (signal.aborted) return
+    // Otherwise "waiting for a leader" could remain the last line of a healthy server.
+    if (!hasAsked) return logger.info('has started up, and its cluster has a leader')
     const joined = this.consensus().configurations.members.map(fromRaftMember)
     const ids = joined.map(({ id }) => id).join(', ')
     logger.info({ members: joined }, `joined the cluster; its members are ${ids}`)
@@ -206,7 +222,8 @@ export class Bootstrap implements ClusterIdentity {
     const rejection = stored.rejection(isEmpty)
     const { directory } = stored
     const isJoining = this.awaited !== null
-    const onDisk = { id, directory, isEmpty, cluster, isStarted, rejection }
+    const memberIds = this.loggedMembers?.map(({ id }) => id) ?? []
+    const onDisk = { id, directory, isEmpty, cluster, isStarted, rejection, memberIds }
     const heard = { isJoining, hasLeader, peers, failures, hasWaited }
     const decision = decide({ ...onDisk, flag, machine: this.machine, ...heard })
     this.decision = decision
@@ -240,10 +257,8 @@ export class Bootstrap implements ClusterIdentity {
 
   /** Asks the servers in its flags, and the members it knows, since those may be gone. */
   private async askPeers(own: Member, listed: readonly Member[]) {
-    const { configurations, role } = this.consensus()
-    const { latest, members } = configurations
-    const isOurs = latest.index > 0 && configurations.isOurs(latest)
-    const known = [...listed, ...(isOurs ? members.map(fromRaftMember) : this.learned)]
+    const { role } = this.consensus()
+    const known = [...listed, ...(this.loggedMembers ?? this.learned)]
     const flagged = [...this.options.join, ...listed.map(({ http }) => http)]
     // A member that has moved may win the election, and must then add itself.
     const isAsked = (http: string) => http !== own.http || role === 'Leader'
@@ -253,6 +268,10 @@ export class Bootstrap implements ClusterIdentity {
     )
     const peers: Peer[] = []
     const failures: Failure[] = []
+    if (addresses.size === 0 && this.options.join.length > 0 && !this.isStarted) {
+      const advice = `give ${settingName('join', this.machine)} a member's HTTP address`
+      failures.push({ reason: `${own.http} is this server's own address; ${advice}` })
+    }
     const ask = async (address: string) => {
       const reply = await fetchOnce<PeerStatus>(this.network, address, '/status')
       if (reply.outcome !== 'done') return void failures.push(reply)
@@ -277,7 +296,7 @@ export class Bootstrap implements ClusterIdentity {
     const list = settingName(options.join.length > 0 ? 'join' : 'cluster', machine)
     const reason =
       `${address} runs ${contrastMachines(machineOf(cluster), machine)}; correct ` +
-      `${list}, or run the same program there and here, with an empty directory`
+      `${list}, or run the same program there and here, with a new directory`
     return { reason, isFinal: true, isOtherMachine: true }
   }
 
@@ -316,6 +335,14 @@ export class Bootstrap implements ClusterIdentity {
     this.stop()
     this.consensus().stop()
     this.options.onRejected?.(error)
+  }
+
+  /** Null unless the log has a configuration of this server's cluster. */
+  private get loggedMembers(): readonly Member[] | null {
+    const { configurations } = this.consensus()
+    const { latest, members } = configurations
+    const isOurs = latest.index > 0 && configurations.isOurs(latest)
+    return isOurs ? members.map(fromRaftMember) : null
   }
 
   private get machine(): MachineId {

@@ -83,10 +83,10 @@ export async function checkNewAddress(
   if (consensus.role !== 'Leader')
     return { outcome: 'not done', reason: 'this server is not the leader' }
   if (isRemoved || listed?.address === address) return null
-  const [found, previous] = await Promise.all([
-    fetchStatus(network, member.http),
-    listed && fetchStatus(network, fromRaftMember(listed).http),
-  ])
+  const previous = listed && (await fetchStatus(network, fromRaftMember(listed).http))
+  // Read this first. A member that kept its Raft port receives more entries meanwhile.
+  const acknowledged = listed && (consensus.matchIndex.get(id) ?? 0)
+  const found = await fetchStatus(network, member.http)
   // Another request may have added this ID in the meantime.
   const isMove = (findListed()?.address ?? address) !== address
   if (!found) {
@@ -97,7 +97,7 @@ export async function checkNewAddress(
   }
   const problem =
     findMismatch(found, member, configurations.cluster) ??
-    (isMove ? findTakeover(found, previous, consensus) : null)
+    (isMove ? findTakeover(found, previous, consensus, acknowledged) : null)
   if (problem === null) return null
   const reason = `the server at ${address} ${problem}`
   return { outcome: 'not done', reason, isFinal: true }
@@ -114,7 +114,7 @@ function findMismatch(
 ): string | null {
   if (found.id !== id) return `is server ${found.id}, not server ${id}`
   if (found.cluster !== null && cluster !== null && found.cluster !== cluster)
-    return `belongs to cluster ${found.cluster}; give it an empty directory and --join`
+    return `belongs to cluster ${found.cluster}; move its directory aside, and use --join`
   const port = portOf(found.raft ?? raft)
   return port === portOf(raft) ? null : `has the Raft port ${port}`
 }
@@ -124,6 +124,7 @@ function findTakeover(
   found: PeerStatus,
   previous: PeerStatus | null | undefined,
   { configurations, matchIndex }: ConsensusModule,
+  acknowledged = matchIndex.get(found.id) ?? 0,
 ): string | null {
   const { id, cluster, raft } = found
   const isSecond = previous?.id === id && previous.cluster && previous.raft !== raft
@@ -133,6 +134,6 @@ function findTakeover(
   const hasData =
     cluster !== null &&
     found.members.some((member) => member.id === id) &&
-    found.log.last >= Math.max(1, matchIndex.get(id) ?? 0)
+    found.log.last >= Math.max(1, acknowledged)
   return hasData ? null : `lacks the data of server ${id}; ${MOVE_ADVICE}`
 }

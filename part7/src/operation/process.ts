@@ -1,5 +1,4 @@
 /** Runs a server as a process: logging, signals and shutdown. */
-import { setTimeout as sleep } from 'node:timers/promises'
 import { type Logger, pino } from 'pino'
 import pretty from 'pino-pretty'
 import { StorageError } from '../storage.ts'
@@ -25,10 +24,9 @@ export async function runServer(
     isShuttingDown = true
     await beforeStop?.()
     await server?.stop()
-    const flushed = flushErrors()
-    await Promise.race([flushed, sleep(LOG_FLUSH_TIMEOUT_MS)])
-    // The reason for a failure must not be lost, however slow the reader is.
-    if (process.exitCode) await flushed
+    await flushErrors(LOG_FLUSH_TIMEOUT_MS)
+    // The reason for a failure is worth a longer wait.
+    if (process.exitCode) await flushErrors()
     process.exit()
   }
   process.once('uncaughtException', (error) => {

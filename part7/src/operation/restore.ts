@@ -131,7 +131,7 @@ function restoreSurvivor(
   if (identity.machine) {
     throw new StartError(
       `${directory} belongs to a program's own state machine, whose log this command ` +
-        'cannot apply; restore a backup into an empty directory',
+        'cannot apply; restore a backup into a new directory',
     )
   }
   identity.mustBeOf(seed.id, true)
@@ -269,7 +269,7 @@ function hasLog(directory: string): boolean {
 function deletePartialRestore(directory: string, marker: RestoreMarker): void {
   if (!marker.isSet) {
     throw new StartError(
-      `${directory} already has a server's data; restore a backup into an empty directory`,
+      `${directory} already has a server's data; restore a backup into a new directory`,
     )
   }
   // That restore may still be running.

@@ -13,7 +13,7 @@ import { type Carry, crash, Server } from '../server.ts'
 import { KeyValueService } from '../service.ts'
 import type { Restoration } from '../snapshots.ts'
 import { FileStorage, StorageError } from '../storage.ts'
-import { listenOnAll, waitUntilListening } from './bind.ts'
+import { listenOnAll, waitUntilListening, warnIfPartlyTaken } from './bind.ts'
 import { Bootstrap, type BootstrapOptions } from './bootstrap.ts'
 import { guardClock, settingName, withMachine } from './embedding.ts'
 import { StartError, UsageError } from './errors.ts'
@@ -117,11 +117,13 @@ export class KeyValueServer {
   /** @internal */
   readonly identity: StoredIdentity
   private readonly snapshots: SnapshotControls
+  private readonly bootstrap: Bootstrap
   private readonly localMember: LocalMember
   private readonly status: StatusTracker
   private readonly http: HttpServer
   private httpListeners: readonly Listener[] = []
   private lastRole = 'Dead'
+  private stopping: Promise<void> | null = null
 
   constructor(options: ServeOptions, storage: FileStorage, tls: ServerTls | null) {
     this.options = options
@@ -138,7 +140,15 @@ export class KeyValueServer {
     const warnings = new RateLimitedWarnings(logger)
     const consensus = () => this.raftServer.consensus
     const network = { ...realNetwork(tls), clock }
-    const bootstrap = new Bootstrap(options, identity, consensus, network)
+    // Without a handler, nobody would close the ports of a server that takes no part.
+    const { onRejected = (error: Error) => this.abandon(error) } = options
+    const bootstrap = new Bootstrap(
+      { ...options, onRejected },
+      identity,
+      consensus,
+      network,
+    )
+    this.bootstrap = bootstrap
     this.service = new KeyValueService({ clock, consensus, timeoutMs, createStore })
     this.membership = new Membership({
       clock,
@@ -192,7 +202,8 @@ export class KeyValueServer {
 
   /** Starts listening and participating in the cluster. @throws StartError */
   async start(): Promise<void> {
-    const { id, logger, embedding } = this.options
+    const { id, logger, embedding, onRejected } = this.options
+    if (!onRejected) await this.bootstrap.checkRejection(this.localMember.own)
     const { raft, http } = this.localMember.own
     const { listen = hostOf(http) } = this.options
     const wait = (
@@ -204,8 +215,9 @@ export class KeyValueServer {
         ? waitUntilListening(kind, address, listening, '', 'with `cluster` or `listen`')
         : waitUntilListening(kind, address, listening, MOVE_ADVICE)
     const raftAddress = `${listen}:${portOf(raft)}`
-    await wait('Raft', raftAddress, this.raftServer.listen(raftAddress))
     const httpAddress = `${listen}:${portOf(http)}`
+    await warnIfPartlyTaken({ peers: raftAddress, clients: httpAddress }, logger)
+    await wait('Raft', raftAddress, this.raftServer.listen(raftAddress))
     const listening = listenOnAll(this.http, httpAddress)
     await wait('HTTP', httpAddress, listening)
     this.httpListeners = await listening
@@ -265,7 +277,18 @@ export class KeyValueServer {
   /**
    * Stops accepting requests, replies "unknown" to waiting clients, and closes files.
    */
-  async stop(): Promise<void> {
+  stop(): Promise<void> {
+    this.stopping ??= this.close()
+    return this.stopping
+  }
+
+  private abandon({ message }: Error): void {
+    this.options.logger.error(message)
+    // A later call to `stop` gets any error.
+    setImmediate(() => this.stop().catch(() => {}))
+  }
+
+  private async close(): Promise<void> {
     this.localMember.stop()
     const closed = this.httpListeners.map((listener) => once(listener.close(), 'close'))
     await this.raftServer.stop()

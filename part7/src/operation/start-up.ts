@@ -1,6 +1,6 @@
 /**
  * What a starting server does, given its directory, its flags and its peers' responses.
- * Each `row` is one of the table under "Start-up" in docs/running.md.
+ * Each `row` is one of the table in docs/start-up.md.
  */
 import { hasStarted } from '../cluster-identity.ts'
 import type { PeerStatus } from './admin.ts'
@@ -12,7 +12,7 @@ export type Decision = { readonly row: number; readonly why?: string } & (
   | { readonly state: 'found'; readonly mayLead: boolean }
   | { readonly state: 'join'; readonly contact: Witness; readonly asks: boolean }
   | { readonly state: 'resume' }
-  | { readonly state: 'wait'; readonly isClosed?: boolean }
+  | { readonly state: 'wait'; readonly isClosed?: boolean; readonly needsQuorum?: true }
   | { readonly state: 'stop'; readonly why: string; readonly rejection?: Rejection }
 )
 
@@ -26,6 +26,8 @@ export interface Facts {
   /** Whether it has seen the entry commit that makes it a member with data. */
   readonly isStarted: boolean
   readonly rejection: Rejection | null
+  /** According to its log. */
+  readonly memberIds?: readonly number[]
   /** `--cluster` counts only if it lists this server. */
   readonly flag: '--join' | '--cluster' | null
   /** Whether this process has decided to join before. */
@@ -79,7 +81,7 @@ export function decide(facts: Facts): Decision {
 
   const rival = peers.find((peer) => peer.cluster && knowsLeader(peer))
   if (flag === '--join' && cluster && !isLed && rival)
-    return { row: 6, state: 'stop', why: otherCluster(facts, rival) }
+    return besideRival(facts, rival, witnesses)
   const refusal = failures.find(({ isFinal, isOtherMachine }) =>
     flag === '--join' ? isFinal : isOtherMachine && !cluster && !contact,
   )
@@ -112,6 +114,35 @@ export function decide(facts: Facts): Decision {
   if (!haveAllResponded && !facts.hasWaited) return { row: 16, state: 'wait' }
   // A peer with entries, such as one upgraded from part 6, must win the election.
   return { row: 17, state: 'found', mayLead: peers.every(({ log }) => log.last === 0) }
+}
+
+/** The rival may be a member that lost its directory, and founded a cluster again. */
+function besideRival(
+  facts: Facts,
+  rival: Peer,
+  witnesses: readonly Witness[],
+): Decision {
+  const { directory, cluster, machine, memberIds = [] } = facts
+  const problem =
+    `${directory} belongs to cluster ${cluster}, but ${nameOf(rival)} to cluster ` +
+    rival.cluster
+  const help = guide('Two clusters')
+  const upIds = [facts, ...witnesses].map(({ id }) => id)
+  // With no other members, it's more likely this server that founded one by mistake.
+  if (memberIds.some((id) => id !== facts.id)) {
+    if (2 * memberIds.filter((id) => upIds.includes(id)).length > memberIds.length)
+      return {
+        row: 6,
+        state: 'resume',
+        why: `${problem}; resuming with its own members; ${help}`,
+      }
+    if (!facts.hasWaited) return { row: 6, state: 'wait', needsQuorum: true }
+  }
+  const why =
+    `${problem}. To keep its data, start this server and any other members without ` +
+    `${settingName('join', machine)}. To join the other cluster, move ${directory} ` +
+    `aside, since it may be the only copy; ${help}`
+  return { row: 6, state: 'stop', why }
 }
 
 /** The peers that can speak for this server's cluster. */
@@ -152,7 +183,7 @@ const guide = (heading: string): string => `see "${heading}" in docs/running.md`
 function missingLog({ id, directory, cluster }: Facts): string {
   return (
     `server ${id} has no data: its log is missing from ${directory}, although it had ` +
-    `entries of cluster ${cluster}. Put the log back, or delete ${directory} and ` +
+    `entries of cluster ${cluster}. Put the log back, or move ${directory} aside and ` +
     guide('A lost disk')
   )
 }
@@ -161,7 +192,7 @@ function emptyLog({ directory, cluster }: Facts): string {
   return (
     `${directory} belongs to cluster ${cluster}, but its log is empty, and no peer ` +
     `knows a leader. If the log was deleted, ${guide('A lost disk')}; to start over, ` +
-    "delete every server's directory"
+    "move every server's directory aside"
   )
 }
 
@@ -176,19 +207,17 @@ function lostData(
     : `server ${id} has the wrong data in ${directory}, such as an old copy: cluster ` +
       `${cluster} has a history that this log can't be part of`
   const name = (setting: string) => settingName(setting, machine)
+  // Copying files back lifts the rejection of an empty directory, but not of an old copy.
+  const putBack = isEmpty
+    ? ''
+    : `; if you have put that back, delete ${directory}/rejected`
   return (
-    `${problem}, ${source}. Start it with its current ${name('data')}. If that is ` +
-    `gone, give it a new ${name('id')}, since IDs are never reused: ` +
+    `${problem}, ${source}. ` +
+    `Point ${name('data')} at its latest data${putBack}. If that data is ` +
+    `gone, replace this member under a new ${name('id')}, since IDs are never reused: ` +
     `${guide('A lost disk')}, or "${machine ? 'Backups' : 'Quorum loss'}" if most ` +
-    'servers lost theirs. To start over, stop every server of that cluster ' +
-    `and delete ${directory}`
-  )
-}
-
-function otherCluster({ directory, cluster }: Facts, peer: Peer): string {
-  return (
-    `${directory} belongs to cluster ${cluster}, but ${nameOf(peer)} to cluster ` +
-    `${peer.cluster}; correct --join, or give this server an empty directory with --data`
+    'servers lost theirs. To abandon that cluster, stop all its servers, ' +
+    `and move ${directory} aside along with their directories`
   )
 }
 

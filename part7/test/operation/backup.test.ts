@@ -106,9 +106,7 @@ test(
     const oldDataArgs = ['--data', cluster.dataDir(2), '--join', firstAddress]
     const joinAttempt = await run('serve', ...addressArgs(cluster, 2), ...oldDataArgs)
     expect(joinAttempt).toMatchObject({ code: 1 })
-    expect(joinAttempt.errors).toContain(
-      'give this server an empty directory with --data',
-    )
+    expect(joinAttempt.errors).toContain(`move ${cluster.dataDir(2)} aside`)
   },
   TIMEOUT_MS,
 )

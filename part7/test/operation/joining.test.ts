@@ -17,6 +17,7 @@ import { pino } from 'pino'
 import { freePorts } from 'tools/processes/ports'
 import { request } from 'undici'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { StartError } from '../../src/operation/errors.ts'
 import { type Member, parseMember, toRaftMember } from '../../src/operation/members.ts'
 import type { MembershipView } from '../../src/operation/membership.ts'
 import {
@@ -172,6 +173,33 @@ test("a server doesn't campaign under a configuration of the cluster before a re
   )
   expect(await fetchMembership(one)).toMatchObject({ leader: null })
   expect(log.join()).toContain('its log ends in another cluster')
+})
+
+test('without onRejected, a rejected server stops, and its next start throws', {
+  tags: 'slow',
+}, async () => {
+  const { folder: directory, one, two } = await twoMembers()
+  const membership = { members: [one, two], join: [] }
+  writeConfigurations(directory, one, 'ours', [[one, two]])
+  const witness = await start(directory, one, membership)
+  const rejected = await start(directory, two, membership)
+  await vi.waitFor(
+    () => expect(fetchMembership(two)).rejects.toThrow('ECONNREFUSED'),
+    20_000,
+  )
+  await Promise.all([witness.stop(), rejected.stop()])
+  for (const flags of [membership, { members: [], join: [one.http] }]) {
+    const starting = start(directory, two, flags)
+    await expect(starting).rejects.toThrow(StartError)
+    await expect(starting).rejects.toThrow('has no data')
+  }
+})
+
+test('a server that is told to join itself says so', async () => {
+  const { folder: directory, one } = await twoMembers()
+  const log: string[] = []
+  void (await start(directory, one, { members: [], join: [one.http] }, log)).join()
+  await vi.waitFor(() => expect(log.join()).toContain("this server's own address"))
 })
 
 /** Counts only this directory, because other tests share the process. */

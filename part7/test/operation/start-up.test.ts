@@ -1,4 +1,5 @@
-/** The table under "Start-up" in docs/running.md, row by row, for server 2. */
+/** The table in docs/start-up.md, row by row, for server 2. */
+import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { decide, type Facts, type Peer } from '../../src/operation/start-up.ts'
 import { memberAt } from '../support/data-center.ts'
@@ -45,20 +46,32 @@ const RESUMES = { state: 'resume' }
 const WAITS = { state: 'wait' }
 const CLOSED = { ...WAITS, isClosed: true }
 
-test.each<[number, string, Partial<Facts>, object]>([
+/** `--join` leads to another cluster, while these of our own respond without a leader. */
+const beside = (...ids: number[]) => ({
+  ...{ ...MEMBER, ...JOIN, memberIds: [0, 1, 2] },
+  ...peers({ cluster: 'x' }, ...ids.map((id) => ({ ...LISTS_US, id, leader: null }))),
+})
+const ASIDE = says('stop', 'a:1.*move data/2 aside')
+
+const CASES: [number, string, Partial<Facts>, object][] = [
   [1, 'a deleted log', { ...MEMBER, isEmpty: true }, says('stop', 'log is missing')],
   [2, 'a lost disk', peers(LISTS_US), says('stop', 'a:1.*Quorum loss')],
   [2, 'a removed ID', peers({ removed: [2] }), says('stop', 'a:1')],
-  [3, 'an old copy', { ...REJECTED, ...MEMBER }, says('stop', 'old copy')],
-  [4, 'before asking', { ...REJECTED, peers: null }, CLOSED],
-  [5, 'nobody to ask', REJECTED, says('stop', 'b:1.*delete data/2')],
-  [5, 'the same cluster', { ...REJECTED, ...peers({}) }, says('stop', 'b:1')],
   [
-    6,
-    'a wrong --join',
-    { ...MEMBER, ...JOIN, ...peers({ cluster: 'x' }) },
-    says('stop', 'a:1'),
+    3,
+    'an old copy',
+    { ...REJECTED, ...MEMBER },
+    says('stop', 'old copy.*delete data/2/rejected'),
   ],
+  [4, 'before asking', { ...REJECTED, peers: null }, CLOSED],
+  [5, 'nobody to ask', REJECTED, says('stop', 'b:1.*move data/2 aside')],
+  [5, 'the same cluster', { ...REJECTED, ...peers({}) }, says('stop', 'b:1')],
+  [6, 'a quorum of its own', beside(1), says('resume', 'a:1')],
+  [6, 'no quorum yet', { ...beside(), hasWaited: false }, WAITS],
+  [6, 'a wrong --join', beside(), ASIDE],
+  [6, 'a peer that is no member', beside(7), ASIDE],
+  [6, 'half of the members', { ...beside(1, 1), memberIds: [0, 1, 2, 3] }, ASIDE],
+  [6, 'a cluster of one', { ...beside(), memberIds: [2], hasWaited: false }, ASIDE],
   [7, 'no credentials', { ...JOIN, ...REFUSED }, says('stop', 'a:1 responded')],
   [7, 'another state machine', FOREIGN, says('stop', 'b:1 runs')],
   [
@@ -108,6 +121,22 @@ test.each<[number, string, Partial<Facts>, object]>([
     peers({ ...EMPTY, log: { last: 1 } }),
     { state: 'found', mayLead: false },
   ],
-])('row %i: %s', (row, _, facts, expected) => {
+]
+
+test('the page lists the rows and decisions that these cases reach', () => {
+  const page = readFileSync(
+    new URL('../../../docs/start-up.md', import.meta.url),
+    'utf8',
+  )
+  const listed = [...page.matchAll(/^\| (\d+) \|.*/gm)].flatMap(([line, row]) =>
+    [...line.matchAll(/\*\*(\w+)/g)].map(([, state]) => `${row} ${state}`.toLowerCase()),
+  )
+  const reached = CASES.map(([, , facts]) => decide({ ...BLANK, ...facts }))
+  expect(new Set(listed)).toEqual(
+    new Set(reached.map(({ row, state }) => `${row} ${state}`)),
+  )
+})
+
+test.each(CASES)('row %i: %s', (row, _, facts, expected) => {
   expect(decide({ ...BLANK, ...facts })).toMatchObject({ row, ...expected })
 })

@@ -218,8 +218,8 @@ const termsBeginWithCandidates: Invariant = {
 const leavingServersStepAside: Invariant = {
   name: 'Who Leaves Lets Go',
   text:
-    'a removed server neither leads nor campaigns, and a leader accepts no commands ' +
-    'during a leadership transfer',
+    'a server that knows its removal has committed neither leads nor campaigns, and ' +
+    'a leader accepts no commands during a leadership transfer',
   section: 'thesis 3.10, 4.2.2',
   ofLogs: true,
   watch: () => ({

@@ -28,8 +28,8 @@ export const DEFINITIONS = {
   'Only Members Count': 'elections and commits need a quorum of the current members',
   'Terms Begin with Candidates': 'only an election starts a term, never a pre-vote',
   'Who Leaves Lets Go':
-    'a removed server neither leads nor campaigns, and a leader accepts no commands ' +
-    'during a leadership transfer',
+    'a server that knows its removal has committed neither leads nor campaigns, and ' +
+    'a leader accepts no commands during a leadership transfer',
   'Leader Stability':
     'CheckQuorum never deposes a leader that a quorum has just answered',
   Availability: 'once the faults stop, a stable leader emerges and commands commit',
