@@ -15,8 +15,12 @@ const INTRODUCTION = `# CLI reference
 
 This page shows the \`--help\` output of every command. Run the commands from the root of the repository.
 With \`npm run\`, put \`--\` before the arguments, as in \`npm run diff -- part1 part2\`.
+The TLS options are listed once, under [\`serve\`](#${headingAnchor('./raft.sh part7 serve')}).
 
 The page is generated: to change it, edit the command's help text and run \`npm run docs:cli\`.`
+
+/** Nearly every subcommand of raft.sh has these, so the page lists them once. */
+const TLS_FLAGS = ['--tls-ca', '--tls-cert', '--tls-key', '--token-file']
 
 interface Tool {
   readonly name: string
@@ -99,6 +103,13 @@ async function readHelp(file: string, ...args: string[]): Promise<Help> {
     subcommands = visible
       .map((subcommand) => subcommand.name())
       .filter((name) => name !== 'help')
+    const tlsOptions = this.options.filter(({ long = '' }) => TLS_FLAGS.includes(long))
+    if (tlsOptions.length === TLS_FLAGS.length) {
+      const isListedHere = this.name() === 'serve'
+      for (const option of tlsOptions)
+        option.helpGroup('TLS options:').hideHelp(!isListedHere)
+      this.usage(this.usage().replace('[options]', '[options] [TLS options]'))
+    }
     this.configureOutput({ getOutHelpWidth: () => 88, getOutHasColors: () => false })
     return helpInformation.call(this, context)
   }

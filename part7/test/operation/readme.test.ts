@@ -11,9 +11,7 @@ import { fileURLToPath } from 'node:url'
 import { freePorts } from 'tools/processes/ports'
 import { expect, onTestFinished, test } from 'vitest'
 
-/** Has the commands that start three servers, which apply to every part. */
-const PART4_README = fileURLToPath(new URL('../../../part4/README.md', import.meta.url))
-const README = fileURLToPath(new URL('../../README.md', import.meta.url))
+const MEMBERSHIP = fileURLToPath(new URL('../../../docs/membership.md', import.meta.url))
 const CHAPTER = fileURLToPath(new URL('../../../docs/part7.md', import.meta.url))
 const RUNNING_GUIDE = fileURLToPath(new URL('../../../docs/running.md', import.meta.url))
 const RAFT_SCRIPT = fileURLToPath(new URL('../../../raft.sh', import.meta.url))
@@ -96,15 +94,18 @@ async function runTranscript(consoleBlocks: readonly string[]): Promise<void> {
   )
 }
 
+const guideBlocks = extractBlocks(RUNNING_GUIDE)
+const firstTlsBlock = guideBlocks.findIndex((block) => block.includes('mkdir tls'))
+
 test(
-  "the README's commands start a cluster, change its members and transfer leadership",
-  () => {
-    const [startBlock = ''] = extractBlocks(PART4_README)
-    return runTranscript([
-      startBlock.replaceAll('part4', 'part7'),
-      ...extractBlocks(README),
-    ])
-  },
+  "the guide's commands start a cluster and replace a lost disk",
+  () => runTranscript(guideBlocks.slice(0, firstTlsBlock)),
+  TIMEOUT_MS,
+)
+
+test(
+  "the membership page's commands change the members and transfer leadership",
+  () => runTranscript([...guideBlocks.slice(0, 1), ...extractBlocks(MEMBERSHIP)]),
   TIMEOUT_MS,
 )
 
@@ -118,6 +119,6 @@ const hasTools = ['openssl', 'curl'].every((tool) => !spawnSync(tool, ['--help']
 
 test.skipIf(!hasTools)(
   "the guide's commands create certificates, start a TLS cluster and rotate them",
-  () => runTranscript(extractBlocks(RUNNING_GUIDE)),
+  () => runTranscript(guideBlocks.slice(firstTlsBlock)),
   TIMEOUT_MS,
 )

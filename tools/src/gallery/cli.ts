@@ -46,7 +46,7 @@ interface ResultRow {
 }
 
 const HELP = `
-Each bug removes or changes one line of Raft, and is stored as a diff in tools/gallery/.
+Each bug is a small change to a part, and is stored as a diff in tools/gallery/.
 
 Examples:
   npm run gallery -- list                  list the bugs
