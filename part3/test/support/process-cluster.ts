@@ -10,7 +10,7 @@ import type { AppliedEntry, Report } from '../../src/raft.ts'
 import type { IpcRequest, IpcResponse, ProcessMethods, ReadyMessage } from './process.ts'
 
 const SERVER_SCRIPT = fileURLToPath(new URL('process.ts', import.meta.url))
-const ROOT = fileURLToPath(new URL('../../..', import.meta.url))
+const ROOT = fileURLToPath(new URL('../../../', import.meta.url))
 /** Bundles the program into one file, which more than halves its startup time. */
 const START_SCRIPT = fileURLToPath(
   new URL('../../../tools/bin/start.js', import.meta.url),

@@ -11,7 +11,7 @@ import { runHere } from 'tools/test/run-here'
 import { request } from 'undici'
 import { formatMember, type Member } from '../../src/operation/members.ts'
 
-const ROOT = fileURLToPath(new URL('../../..', import.meta.url))
+const ROOT = fileURLToPath(new URL('../../../', import.meta.url))
 const MAIN = fileURLToPath(new URL('../../src/operation/main.ts', import.meta.url))
 
 /** How often and for how long `eventually` polls. */

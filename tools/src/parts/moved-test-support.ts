@@ -4,8 +4,10 @@
  */
 import { existsSync } from 'node:fs'
 import { posix } from 'node:path'
+import { pathToFileURL } from 'node:url'
 import type { Plugin } from 'vite'
 import type { VitestPluginContext } from 'vitest/node'
+import { ROOT } from '../cli/root.ts'
 
 /** Current names by released names. A part may have only some of them. */
 type Renames = Readonly<Record<string, string>>
@@ -105,6 +107,7 @@ const VIRTUAL_PREFIX = '\0moved:'
 export function movedTestSupport(): Plugin {
   const load = (id: string): string | null =>
     id.startsWith(VIRTUAL_PREFIX) ? forwarderAt(id.slice(VIRTUAL_PREFIX.length)) : null
+  const needsRoot = (id: string): boolean => id.endsWith('/process-cluster.ts')
   return {
     name: 'moved-test-support',
     // Vite asks only about imports that it couldn't resolve itself.
@@ -114,8 +117,14 @@ export function movedTestSupport(): Plugin {
       return forwarderAt(file) === null ? null : VIRTUAL_PREFIX + file
     },
     load,
+    // Exercises up to c0376171 take the folder that contains them for the repository.
+    transform(code, id) {
+      if (!needsRoot(id)) return null
+      const root = JSON.stringify(pathToFileURL(ROOT).href)
+      return { code: code.replace(/["'](\.\.\/)+\.\.["']/, () => root), map: null }
+    },
     configureVitest({ experimental_defineCacheKeyGenerator }: VitestPluginContext) {
-      experimental_defineCacheKeyGenerator(({ id }) => load(id))
+      experimental_defineCacheKeyGenerator(({ id }) => (needsRoot(id) ? ROOT : load(id)))
     },
   }
 }
