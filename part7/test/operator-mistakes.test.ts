@@ -397,6 +397,28 @@ describe('an operator', () => {
     await op.remove(silent)
   })
 
+  mistake('removes a member right after its move', async (op, [member, , , spare]) => {
+    const { dc } = op
+    await op.settle()
+    const own = memberAt(spare.number, ownOf(member).id)
+    dc.stop(member)
+    op.members = op.members.filter((host) => host !== member)
+    await dc.wait(1_000)
+    spare.directory = member.directory
+    dc.start(spare, op.commandFor(own, '--join'))
+    const listsIt = ({ process }: Host) =>
+      process?.membership.httpOf(own.id) === own.http
+    await dc.until('it has moved', () => op.members.every(listsIt), 1)
+    await dc.wait(40)
+    // It misses the removal, so only its peers' status can tell it.
+    for (const { number } of op.members)
+      dc.inject({ kind: 'cut', from: number, to: spare.number }, 40)
+    expect(await dc.admin(op.members, (admin) => admin.remove(own.id))).toBeNull()
+    await dc.until('it exits', () => !spare.process)
+    expect(spare.output).not.toContain('cannot join')
+    await op.add(spare)
+  })
+
   mistake('starts over while an old server runs', async (op, [host, other, old]) => {
     const { dc } = op
     for (const each of [host, other]) dc.stop(each)

@@ -193,8 +193,11 @@ export class Bootstrap implements ClusterIdentity {
       const decision = this.decide(peers, failures, clock.now() >= silentSince + delayMs)
       const isEager = clock.now() < eagerUntil
       if (!isEager || join.length > 0) this.explainDelay(peers, failures)
-      const through =
-        decision.state === 'join' && decision.asks && decision.contact.address
+      const contact =
+        decision.state === 'join' && decision.asks ? decision.contact : null
+      // Removed right after it joined or moved. It will exit like any removed member.
+      const isLeaving = hasAsked && isStarted && contact?.removed.includes(own.id)
+      const through = !isLeaving && contact?.address
       if (through && !hasAsked)
         logger.info({ join: [through] }, `joining the cluster through ${through}`)
       if (through) await this.askToBeAdded(own, through)
