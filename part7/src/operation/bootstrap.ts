@@ -201,7 +201,7 @@ export class Bootstrap implements ClusterIdentity {
       if (through && !hasAsked)
         logger.info({ join: [through] }, `joining the cluster through ${through}`)
       if (through) await this.askToBeAdded(own, through)
-      hasAsked ||= Boolean(through)
+      if (through) hasAsked = true
       const pauseMs = isEager || through ? EAGER_INTERVAL_MS : IDLE_INTERVAL_MS
       await new Promise<void>((resolve) => clock.setTimeout(resolve, pauseMs))
     } while (!signal.aborted && !this.isSettled(own))
