@@ -1,3 +1,4 @@
+import { pluralize } from '../testlog/plural.ts'
 import type { Campaign, RatedEvent } from './routine.ts'
 
 /** What is left of 120 columns after the indent. */
@@ -56,10 +57,10 @@ export class Fold {
 
   /** One line, unless that would be too wide. None if nothing is worth a mention. */
   describe(): string[] {
-    const messages = [...this.counts].map(([noun, count]) => plural(count, noun))
-    if (this.lostCount > 0) messages.push(`${plural(this.lostCount, 'message')} lost`)
+    const messages = [...this.counts].map(([noun, count]) => pluralize(count, noun))
+    if (this.lostCount > 0) messages.push(`${pluralize(this.lostCount, 'message')} lost`)
     const operations = [...this.outcomes].map(
-      ([outcome, count]) => `${plural(count, 'operation')} ${outcome}`,
+      ([outcome, count]) => `${pluralize(count, 'operation')} ${outcome}`,
     )
     const groups = [
       this.describeCampaigns(),
@@ -80,7 +81,7 @@ export class Fold {
     const { replicated, committed, followers, appliers } = this
     const clauses: string[] = []
     if (!replicated && this.acceptedCount > 0)
-      clauses.push(`${plural(this.acceptedCount, 'command')} accepted`)
+      clauses.push(`${pluralize(this.acceptedCount, 'command')} accepted`)
     if (replicated) {
       const noun = replicated[0] === replicated[1] ? 'entry' : 'entries'
       clauses.push(`${noun} ${range(...replicated)} replicated to ${list(followers)}`)
@@ -100,7 +101,7 @@ export class Fold {
     const terms = campaigns.flatMap(({ term }) => term ?? [])
     const noun = terms.length > 0 ? 'failed campaign' : 'failed pre-vote'
     const servers = list(new Set(campaigns.map(({ server }) => server)))
-    const text = `${plural(campaigns.length, noun)} by ${servers}`
+    const text = `${pluralize(campaigns.length, noun)} by ${servers}`
     if (terms.length === 0) return [text]
     const from = terms.reduce((a, b) => Math.min(a, b))
     const to = terms.reduce((a, b) => Math.max(a, b))
@@ -110,10 +111,6 @@ export class Fold {
 
 function increment(counts: Map<string, number>, key: string): void {
   counts.set(key, (counts.get(key) ?? 0) + 1)
-}
-
-function plural(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? '' : 's'}`
 }
 
 function range(from: number, to: number): string {

@@ -1,5 +1,6 @@
 /** Formats the model checker's results. */
 
+import { pluralize } from '../testlog/plural.ts'
 import type { ModelCheckReport, ModelCheckTask } from './task.ts'
 import type { TraceEvent } from './trace.ts'
 
@@ -71,8 +72,4 @@ function describeBounds({ servers, bounds }: ModelCheckTask): string {
     pluralize(doubled, 'duplicated message'),
   ]
   return counts.filter((text) => !text.startsWith('0 ')).join(', ')
-}
-
-function pluralize(n: number, singular: string, plural = `${singular}s`): string {
-  return `${n} ${n === 1 ? singular : plural}`
 }

@@ -1,7 +1,9 @@
 /** Prints puzzles, hints and answers. */
+
 import { colorize, colorizeDiff, printLine } from '../cli/print.ts'
 import { describeSchedule, describeScheduleSize } from '../explore/describe.ts'
 import { formatMs, showDefinition } from '../explore/report.ts'
+import { pluralize } from '../testlog/plural.ts'
 import { puzzleCodeDir, repoRelativePath } from './folder.ts'
 import type { GuessVerdict, PuzzleExplanation } from './judge.ts'
 import type { Attempt, Progress } from './progress.ts'
@@ -106,8 +108,4 @@ export interface PuzzleListRow {
   readonly difficulty: string
   /** Null if the puzzle was never opened. */
   readonly state: Attempt['state'] | null
-}
-
-function pluralize(n: number, one: string, many: string): string {
-  return `${n} ${n === 1 ? one : many}`
 }

@@ -1,6 +1,8 @@
 /** Picks the operations that show why a client history is not linearizable. */
+
 import type { HistoryCheckResult } from '../histories/check.ts'
 import type { History, ListItem, Operation } from '../histories/history.ts'
+import { acknowledgedVersions, isReadOnly, keyValueModel } from '../histories/model.ts'
 import type { HistoryRow } from '../histories/rows.ts'
 import type { Citation } from '../testlog/evidence.ts'
 import { placeOf } from './history.ts'
@@ -93,23 +95,22 @@ function predecessors(wrong: Operation, order: readonly Operation[]): Operation[
   return [...new Set([earlier, rival])].flatMap((operation) => operation ?? [])
 }
 
-/** An operation of unknown outcome is in an order only if it took effect. */
+/** Replays a legal order on the checker's model. */
 function valueAfter(order: readonly Operation[], key: string): unknown {
-  let state: unknown = null
-  for (const operation of order.filter((each) => each.key === key && tookEffect(each))) {
-    const { f, value } = operation
-    if (f === 'delete') state = null
-    else state = f === 'append' ? `${state ?? ''}${value}` : value
-  }
-  return state
+  const model = keyValueModel(acknowledgedVersions(order))
+  let state = model.initial(null)
+  for (const operation of order.filter((each) => each.key === key && tookEffect(each)))
+    state = model.step(state, operation) ?? state
+  return state.value
 }
 
+/** Whether or not its condition was met. */
 function isWrite({ f }: Pick<Operation, 'f'>): boolean {
-  return f !== 'get' && f !== 'list'
+  return !isReadOnly({ f, answer: null })
 }
 
 function tookEffect(operation: Operation): boolean {
-  return isWrite(operation) && operation.answer?.held !== false
+  return !isReadOnly(operation)
 }
 
 function describeResponse({ f, answer }: Operation): string {

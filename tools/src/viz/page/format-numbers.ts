@@ -1,4 +1,7 @@
 /** Formats counts, times and durations. */
+import { groupThousands } from '../../testlog/plural.ts'
+
+export { pluralize as countWithNoun } from '../../testlog/plural.ts'
 
 /** Formats a time in ms, with enough precision to tell events apart. */
 export function timeText(ms: number): string {
@@ -30,14 +33,4 @@ function formatTwoUnits(
 
 export function formatCount(value: number): string {
   return groupThousands(String(value))
-}
-
-/** Avoids `toLocaleString`, whose first call adds 30 ms to page load. */
-function groupThousands(number: string): string {
-  return number.replace(/\d(?=(\d{3})+(\.|$))/g, '$&,')
-}
-
-/** "1 event", "2 events". */
-export function countWithNoun(value: number, noun: string): string {
-  return `${formatCount(value)} ${noun}${value === 1 ? '' : 's'}`
 }

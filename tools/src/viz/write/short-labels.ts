@@ -1,4 +1,5 @@
 import { isKnownEvent, type KnownEvent } from '../../testlog/event.ts'
+import { pluralize } from '../../testlog/plural.ts'
 import { isHeartbeat } from '../../testlog/rpc.ts'
 import type { RunEvent } from '../shared/event.ts'
 import {
@@ -129,10 +130,6 @@ function snapshotText(event: RunEvent): string | null {
   if (snapshot === undefined) return 'starts a snapshot'
   if (index !== undefined) return `log starts at ${index}`
   return isInteger(snapshot?.index) ? `snapshot up to ${snapshot.index}` : null
-}
-
-function pluralize(count: number, noun: string, nouns = `${noun}s`): string {
-  return `${count} ${count === 1 ? noun : nouns}`
 }
 
 const isInteger = (value: unknown): value is number => Number.isInteger(value)
