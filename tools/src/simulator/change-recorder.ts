@@ -54,6 +54,11 @@ export class ChangeRecorder {
     // An entry can be overwritten in place, which leaves the end of the log as it was.
     this.recordLog(this.view.lastIndex, this.commitIndex + 1)
     this.recordCommit()
+    this.recordApplies()
+  }
+
+  recordApplies(): void {
+    if (!this.view) return
     const { firstIndex, lastApplied } = this.view
     const first = Math.max(firstIndex, (this.state.lastApplied ?? 0) + 1)
     for (let index = first; index <= lastApplied; index += 1) {
