@@ -1,13 +1,12 @@
 /** Power-failure tests for a data directory that holds a log and its snapshots. */
 
 import { coverageGoal } from '../simulator/coverage.ts'
-import { withEvidence } from '../simulator/evidence.ts'
 import type { Random } from '../simulator/index.ts'
 import type { Position, SnapshotStorage } from '../simulator/part.ts'
 import { withFsOverrides } from './fs-hooks.ts'
 import { fs, isDeepStrictEqual, join } from './node.ts'
 import { PowerFailureDisk } from './power-failure-disk.ts'
-import { durabilityViolation, inTempDirectory } from './wal-scenario.ts'
+import { durabilityViolation, inTempDirectory, withFileSteps } from './wal-scenario.ts'
 
 /**
  * One storage operation.
@@ -98,7 +97,7 @@ export function runDirectoryScenario(
         })
       }
     } catch (error) {
-      throw withEvidence(error, { kind: 'file', steps: disk.describe() })
+      throw withFileSteps(error, [...disk.describe(), ...runner.recovery])
     }
     return completed
   })
@@ -109,6 +108,8 @@ export function runDirectoryScenario(
  * derived from its position.
  */
 class DirectoryScenarioRunner {
+  /** The steps of the latest `assertRecoverable`. */
+  recovery: string[] = []
   private storage: SnapshotStorage | null = null
   /** The server's in-memory log, including entries that have been compacted. */
   private log: Position[] = []
@@ -213,6 +214,7 @@ class DirectoryScenarioRunner {
     const listing = [...files].map(([name, bytes]) => `${name} (${bytes.length} bytes)`)
     for (const [name, bytes] of files) fs.writeFileSync(join(directory, name), bytes)
     const fileList = `files on disk: ${listing.join(', ')}`
+    this.recovery = [`restart with ${listing.join(', ') || 'no files'}`]
     const orViolation = <T>(phase: string, work: () => T): T => {
       try {
         return work()
@@ -241,11 +243,13 @@ class DirectoryScenarioRunner {
           throw durabilityViolation(`after a power failure, ${missing}; ${fileList}`)
         const { index, term } = recovered.base
         const log = [...recovered.log, { term: this.term, command: 'later' }]
+        this.recovery.push(`save entry ${index + log.length}, and sync`)
         storage.saveEntries(index + log.length, log.slice(-1))
         storage.sync()
         return { index, term, log }
       },
     )
+    this.recovery.push('restart again')
     const reloadedState = restart(
       'the second restart after a power failure',
       (_, { base, log }) => {

@@ -1,4 +1,5 @@
 import { coverageGoal } from '../simulator/coverage.ts'
+import { withEvidence } from '../simulator/evidence.ts'
 import { InvariantViolation, type Random } from '../simulator/index.ts'
 import type { FileStorage } from '../simulator/part.ts'
 import { withFsOverrides } from './fs-hooks.ts'
@@ -84,8 +85,21 @@ function randomFault(random: Random): WalFault {
 
 /** Runs a scenario. @throws InvariantViolation if saved data is lost or corrupt. */
 export function runWalScenario(openFile: OpenFile, scenario: WalScenario): void {
-  inTempDirectory((directory) =>
-    new WalScenarioRunner(openFile, join(directory, 'server.log')).run(scenario),
+  inTempDirectory((directory) => {
+    const runner = new WalScenarioRunner(openFile, join(directory, 'server.log'))
+    try {
+      runner.run(scenario)
+    } catch (error) {
+      throw withFileSteps(error, runner.journal)
+    }
+  })
+}
+
+/** Cites what a storage test did before it failed, one citation per step. */
+export function withFileSteps<E>(error: E, journal: readonly string[]): E {
+  return withEvidence(
+    error,
+    ...journal.map((steps) => ({ kind: 'file', steps }) as const),
   )
 }
 
@@ -130,6 +144,7 @@ export function assertDiskWritable(): void {
 }
 
 class WalScenarioRunner {
+  readonly journal: string[] = []
   private readonly openFile: OpenFile
   private readonly file: string
   private storage: FileStorage | null = null
@@ -162,6 +177,7 @@ class WalScenarioRunner {
 
   /** Simulates a restart. @returns the recovered state. */
   private reopen(): SavedState {
+    this.journal.push(this.storage ? 'restart, and load the file' : 'open a new file')
     this.storage?.close()
     this.storage = null
     const storage = this.openFile(this.file)
@@ -178,6 +194,7 @@ class WalScenarioRunner {
           currentTerm: step.term,
           votedFor: step.votedFor,
         })
+        this.journal.push(`save term ${step.term} and vote ${step.votedFor ?? 'none'}`)
         this.storage?.saveTermAndVote(step.term, step.votedFor)
         this.states = this.states.slice(-1)
         return
@@ -190,10 +207,12 @@ class WalScenarioRunner {
           ...lastState,
           log: [...lastState.log.slice(0, index - 1), entry],
         })
+        this.journal.push(`save ${entry.command}`)
         this.storage?.saveEntries(index, [entry])
         return
       }
       case 'sync':
+        this.journal.push('sync')
         this.storage?.sync()
         this.states = this.states.slice(-1)
     }
@@ -207,23 +226,28 @@ class WalScenarioRunner {
 
   private injectFaultAfterSync(fault: WalFault): void {
     const sizeBefore = fs.statSync(this.file).size
+    this.journal.push('sync')
     this.storage?.sync()
     const sizeAfter = fs.statSync(this.file).size
     const offsetAt = (fraction: number) => Math.floor(fraction * sizeAfter)
     switch (fault.kind) {
       case 'power':
-        fs.truncateSync(this.file, this.durableBytes)
+        this.losePower()
         this.expectRecovery('after a power failure', this.states.slice(-1))
         return
       case 'torn': {
         const written = Math.floor(fault.share * (sizeAfter - sizeBefore))
         if (written > 0) coverTornTail()
+        this.journal.push(
+          `power is lost during that sync, after ${written} of its ${sizeAfter - sizeBefore} bytes`,
+        )
         fs.truncateSync(this.file, sizeBefore + written)
         this.expectRecovery('after a torn write', this.states)
         this.checkStillUsable()
         return
       }
       case 'sectors':
+        this.journal.push('power is lost during that sync')
         for (const fraction of fault.shares)
           this.zeroSector(offsetAt(fraction), sizeBefore)
         this.expectRecovery('after a write with missing sectors', this.states)
@@ -240,12 +264,19 @@ class WalScenarioRunner {
     }
   }
 
+  private losePower(): void {
+    this.journal.push(`power is lost, with ${this.durableBytes} bytes fsynced`)
+    fs.truncateSync(this.file, this.durableBytes)
+  }
+
   private failToSync(): void {
+    this.journal.push('save entry 1', 'sync, but fsync fails')
     this.storage?.saveEntries(1, [{ command: 'the last one', term: 0 }])
     this.shouldFailSync = true
     if (!this.throwsError(() => this.storage?.sync())) {
       throw durabilityViolation('fsync failed, but the storage reported success')
     }
+    this.journal.push('sync again, and fsync works')
     this.shouldFailSync = false
     if (!this.throwsError(() => this.storage?.sync())) {
       throw durabilityViolation(
@@ -256,6 +287,7 @@ class WalScenarioRunner {
   }
 
   private openTwice(): void {
+    this.journal.push('a second process opens the file')
     let second: FileStorage
     try {
       second = this.openFile(this.file)
@@ -272,15 +304,17 @@ class WalScenarioRunner {
    * Written data survives a process kill, and the restarted server then relies on it.
    */
   private kill(): void {
+    this.journal.push('sync, but the process is killed before its fsync')
     this.shouldFailSync = true
     this.throwsError(() => this.storage?.sync())
     this.shouldFailSync = false
     const recovered = this.expectRecovery('after its process was killed', this.states)
-    fs.truncateSync(this.file, this.durableBytes)
+    this.losePower()
     this.expectRecovery('after a power failure', [recovered])
   }
 
   private flipBit(offset: number): void {
+    this.journal.push(`a bit flips in byte ${offset}`)
     const byte = fs.readFileSync(this.file)[offset] ?? 0
     this.overwrite(offset, Buffer.from([byte ^ 1]))
     const corrupted = fs.readFileSync(this.file)
@@ -304,7 +338,9 @@ class WalScenarioRunner {
     const sectorStart = Math.floor(offset / SECTOR_BYTES) * SECTOR_BYTES
     const from = Math.max(sectorStart, syncedBytes)
     const to = Math.min(sectorStart + SECTOR_BYTES, fs.statSync(this.file).size)
-    if (from < to) this.overwrite(from, Buffer.alloc(to - from))
+    if (from >= to) return
+    this.journal.push(`bytes ${from} to ${to - 1} are zeroed`)
+    this.overwrite(from, Buffer.alloc(to - from))
   }
 
   private overwrite(offset: number, bytes: Buffer): void {
