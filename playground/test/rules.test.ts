@@ -70,6 +70,13 @@ const CLIENT_OUTCOMES: Recording = {
   ],
 }
 
+const STALE_READ: Recording = {
+  part: 5,
+  servers: 3,
+  seed: 1,
+  actions: [{ do: 'ask', at: 50, what: 'stale get at server', key: 'x', value: '1' }],
+}
+
 /** A follower returns after the leader has compacted the entries it needs. */
 const SNAPSHOT_CATCH_UP: Recording = {
   part: 6,
@@ -135,6 +142,7 @@ async function traceAllRecordings(part: Part): Promise<TracedEvent[]> {
   const recordings = [
     RIVAL_CANDIDATES,
     CLIENT_OUTCOMES,
+    STALE_READ,
     SNAPSHOT_CATCH_UP,
     ISOLATED_LEADER,
     LOYAL_FOLLOWER,
@@ -151,10 +159,12 @@ async function traceAllRecordings(part: Part): Promise<TracedEvent[]> {
 
 async function traceRecording(recording: Recording): Promise<TracedEvent[]> {
   const prototype = Object.getPrototypeOf(consensusModule(new Playback(recording)))
-  const stacks: StackFrame[][] = []
+  // By message, because a response is logged after the apply that sent it.
+  const stacks = new Map<unknown, StackFrame[][]>()
   const { trace } = prototype
   prototype.trace = function (...args: unknown[]) {
-    stacks.push(currentStack())
+    if (!stacks.has(args[1])) stacks.set(args[1], [])
+    stacks.get(args[1])?.push(currentStack())
     trace.apply(this, args)
   }
   const playback = new Playback(recording)
@@ -169,7 +179,10 @@ async function traceRecording(recording: Recording): Promise<TracedEvent[]> {
     prototype.trace = trace
   }
   return playback.simulation.events.map((event) => {
-    return { event, lines: event.server === undefined ? [] : (stacks.shift() ?? []) }
+    return {
+      event,
+      lines: event.server === undefined ? [] : (stacks.get(event.msg)?.shift() ?? []),
+    }
   })
 }
 
@@ -335,6 +348,9 @@ test('every rule fires, and only for the expected kinds of event', {
     refuseCommand: 'submit',
     ask: 'invoke',
     request: 'send request, receive request',
+    read: 'send request, receive request',
+    staleRead: 'send request, receive request',
+    answerRead: 'send reply, receive reply',
     answerDone: 'send reply, receive reply',
     answerNotDone: 'send reply, receive reply',
     answerUnknown: 'send reply, receive reply',
