@@ -15,6 +15,13 @@ const MAX_SEEDS = 10_000
 
 /** Logs the failing run that a gallery bug's puzzle starts from. @returns the log's path. */
 export async function logBug(name: string, folder: string): Promise<string> {
+  const { part, found } = await findBug(name)
+  const log = join(folder, 'run.log')
+  await logCase(part, found, log, `npm run gallery -- run ${name}`)
+  return log
+}
+
+export async function findBug(name: string) {
   const bug = findGalleryBug(name)
   const part = await loadPart(await compileWithBug(bug))
   const firstSeed = readPuzzleSeeds()[name]?.seed ?? 1
@@ -30,9 +37,7 @@ export async function logBug(name: string, folder: string): Promise<string> {
     if (!violation) continue
     const shrunk = await shrink(part, schedule, violation, SHRINK_EVENTS)
     const found = { ...shrunk, part: bug.part, mistake: name, foundWithSeed: seed }
-    const log = join(folder, 'run.log')
-    await logCase(part, found, log, `npm run gallery -- run ${name}`)
-    return log
+    return { part, found }
   }
   throw new Error(`no seed exposes ${name}`)
 }

@@ -116,7 +116,7 @@ describe('explanations', () => {
     const { rule, knew } = await explain(findRow('replies to RequestVote from 4'))
     expect(rule?.title).toBe('Reply: vote granted')
     expect(knew.slice(1)).toEqual([
-      'The RequestVote has the same term.',
+      'The RequestVote has term 2, which is higher than the server’s.',
       'The candidate’s log ends with entry 1 of term 1, so it is as up to date as the voter’s.',
     ])
   })
@@ -132,7 +132,7 @@ describe('explanations', () => {
     const { rule, knew } = await explain(second)
     expect(rule?.paper).toContain('AppendEntries RPC, receiver')
     expect(knew).toEqual([
-      'Server 1 was a follower in term 2, had not voted in that term, and its log ' +
+      'Before this, Server 1 was a follower in term 2, had not voted in that term, and its log ' +
         'ended with entry 2 of term 1.',
       'The AppendEntries has the same term.',
       'The request follows entry 2 of term 2, but the server’s entry there is from term 1.',
@@ -147,7 +147,7 @@ describe('explanations', () => {
     )
     const committed = await explain(findRow('commits up to entry 2'))
     expect(committed.knew[1]).toMatch(
-      /^It knew that \d, \d had entry 2 \(matchIndex\): 3 of 5 servers, counting itself\.$/,
+      /^It believed that \d, \d had entry 2 \(matchIndex\): 3 of 5 servers, counting itself\.$/,
     )
   })
 

@@ -10,7 +10,7 @@ import { beginFault, endFault } from '../../src/simulator/faults/index.ts'
 import { ClientHistory } from '../../src/simulator/history.ts'
 import { assertLinearizable, Simulation } from '../../src/simulator/index.ts'
 import { testLogger } from '../../src/testlog/logger.ts'
-import { findConflict } from '../../src/viz/page/conflict.ts'
+import { findConflict } from '../../src/viz/page/narrative/conflict.ts'
 import { Timeline } from '../../src/viz/page/timeline.ts'
 import { readEvidence } from '../../src/viz/read/evidence.ts'
 import { logBug } from './bug-logs.ts'
@@ -218,6 +218,28 @@ test('an exception names its server, message and source line', {
   const line = Number(pattern.exec(text)?.[1])
   const source = applyBug(findGalleryBug('commit-beyond-log')).split('\n')
   expect(source[line - 1], text).toContain('= this.entryAt(')
+})
+
+test.each([
+  ['reply-before-sync', 'which it had stored, but not logged as persisted, before'],
+  ['log-not-restored', 'which it had logged as persisted before'],
+])('the page of %s says what the crash lost', { tags: 'slow' }, async (bug, text) => {
+  expect(`${await explain(readFileSync(await logBug(bug, newTempDir())))}`).toContain(
+    text,
+  )
+})
+
+test('a storage failure shows its steps and restarts, and no cluster', {
+  tags: 'slow',
+}, async () => {
+  const { timeline } = await pageOf(
+    readFileSync(await logBug('torn-tail-left', newTempDir())),
+  )
+  const steps = Array.from(timeline.event, (_, row) => timeline.message.at(row))
+  expect(steps.slice(1, -1).join('; ')).toMatch(
+    /^open .*power is lost.*; restart.*; save entry.*; restart/,
+  )
+  expect(timeline.header.lanes).toHaveLength(1)
 })
 
 test('a stall names what repeats', { tags: 'slow' }, async () => {

@@ -133,7 +133,7 @@ test('a chunk’s explanation says whether the snapshot has anything new', async
   }
   const prefix = 'The snapshot covers the log through entry 52 of term 2'
   expect(await explainAtCommit(30)).toContain(
-    `${prefix}; the server had committed up to entry 30.`,
+    `${prefix}; the server’s commit index was 30.`,
   )
   expect(await explainAtCommit(52)).toContain(
     `${prefix}, which the server had already committed.`,

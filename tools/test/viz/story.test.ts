@@ -68,7 +68,7 @@ test('failed campaigns collapse, and so does a flood of leaders', async () => {
     at(0, 'Follower', i + 2, 'role'),
   ])
   expect(await tell(logOf(START, ...leaders.flat()))).toContain(
-    '48 more leaders were elected in terms 2 to 49',
+    '48 more elections were won in terms 2 to 49',
   )
 })
 

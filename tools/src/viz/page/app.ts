@@ -1,7 +1,6 @@
 import { renderBanner } from './banner.ts'
 import { sheetHandle } from './bottom-sheet.ts'
 import { findCause, nextInChain } from './causes.ts'
-import { findConflict } from './conflict.ts'
 import { h } from './dom.ts'
 import {
   applyFilters,
@@ -11,11 +10,13 @@ import {
   type Filters,
   fieldQuery,
 } from './filter.ts'
+import { foldButton } from './fold.ts'
 import { helpDialog, renderLegend } from './help.ts'
 import { type KeyCommand, listenToKeys } from './keys.ts'
 import { countWithNoun, formatCount } from './labels.ts'
 import { RowLayout, type RowSpacing } from './layout.ts'
 import { renderLogs } from './log-panel.ts'
+import { findConflict } from './narrative/conflict.ts'
 import { Overview } from './overview.ts'
 import type { LineSource } from './raw-lines.ts'
 import { SidePanel } from './side-panel.ts'
@@ -28,6 +29,9 @@ import type { ViewMode } from './view-mode.ts'
 
 /** Debounce delay for writing the view to the URL hash. */
 const HASH_DELAY_MS = 150
+const MIN_EVENTS_IN_VIEW = 12
+/** Up to this width, the CSS puts the details below the table. */
+const MAX_SHEET_WIDTH = 900
 
 /** Options for watching a run that is still in progress. */
 export interface LiveOptions {
@@ -75,6 +79,9 @@ export class App {
     'aria-label': 'Logs',
     hidden: true,
   })
+  private readonly logsFold = foldButton('Logs', this.logs)
+  private readonly logsBody = h('div')
+  private readonly overviewFold: HTMLElement
   private readonly toast = h('p', { class: 'toast', role: 'status' })
   private readonly help: HTMLDialogElement
 
@@ -93,14 +100,19 @@ export class App {
     this.overview = new Overview(timeline, true, {
       goTo: (row, isJump) => this.goTo(row, isJump),
     })
-    this.toolbar = new Toolbar(timeline, {
-      setFilters: (filters) => void this.setFilters(filters),
-      setSpacing: (spacing) => this.setSpacing(spacing),
-      setLook: (viewMode) => this.setViewMode(viewMode),
-      step: (direction) => this.goToMatch(direction),
-      go: (kind, direction) => this.jump(kind, direction),
-      help: () => this.help.showModal(),
-    })
+    this.overviewFold = foldButton('Overview', this.overview.element)
+    this.toolbar = new Toolbar(
+      timeline,
+      {
+        setFilters: (filters) => void this.setFilters(filters),
+        setSpacing: (spacing) => this.setSpacing(spacing),
+        setLook: (viewMode) => this.setViewMode(viewMode),
+        step: (direction) => this.goToMatch(direction),
+        go: (kind, direction) => this.jump(kind, direction),
+        help: () => this.help.showModal(),
+      },
+      this.overviewFold,
+    )
     this.table = new EventTable(timeline, this.layout, {
       select: (row) => this.select(row),
       scrolled: () => this.onScrolled(),
@@ -113,6 +125,7 @@ export class App {
 
   /** Renders the page and restores the view from the URL. */
   mount(root: HTMLElement): void {
+    this.logs.append(this.logsFold, this.logsBody)
     this.main.append(
       this.table.element,
       this.logs,
@@ -158,6 +171,7 @@ export class App {
   /** Restores the view from the URL hash. Without one, opens at the failure. */
   private async restoreView(): Promise<void> {
     if (location.hash === this.knownHash) return
+    const isOpening = this.knownHash === null
     this.knownHash = location.hash
     const view = readHash(
       location.hash,
@@ -179,8 +193,18 @@ export class App {
     await this.refilter()
     const isMoment = storyOf(this.timeline).some(({ row }) => row === selected)
     this.renderSide(selected === linked || isMoment)
+    if (isOpening) this.makeRoom()
     if (view.top !== null) this.scrollToRow(view.top)
     else if (this.selected !== NONE) this.table.reveal(this.selected)
+  }
+
+  /** In a low window, folds a panel. A chosen event keeps the logs that explain it. */
+  private makeRoom(): void {
+    if (innerWidth <= MAX_SHEET_WIDTH) return
+    const needed = this.layout.top(Math.min(MIN_EVENTS_IN_VIEW, this.layout.count))
+    const folds =
+      this.selected === 0 ? [this.logsFold, this.overviewFold] : [this.overviewFold]
+    for (const fold of folds) if (this.table.viewportHeight < needed) fold.click()
   }
 
   private async setFilters(filters: Partial<Filters>): Promise<void> {
@@ -318,7 +342,9 @@ export class App {
         : `after event ${formatCount(row + 1)}, at ${timeline.clock.label(row)}`
     const focus = isFailure ? findConflict(timeline).index : undefined
     const width = this.logs.clientWidth
-    this.logs.replaceChildren(...renderLogs(timeline, row, { width, caption, focus }))
+    this.logsBody.replaceChildren(
+      ...renderLogs(timeline, row, { width, caption, focus }),
+    )
   }
 
   private showSummary(): void {
@@ -483,8 +509,8 @@ export class App {
       command('s', 'summary', () => this.showSummary()),
       command('l', 'next leader', jump('leader', 1)),
       command('L', 'previous leader', jump('leader', -1)),
-      command('f', 'next fault', jump('fault', 1)),
-      command('F', 'previous fault', jump('fault', -1)),
+      command('f', 'next fault or repair', jump('fault', 1)),
+      command('F', 'previous fault or repair', jump('fault', -1)),
       command('c', 'next commit', jump('commit', 1)),
       command('C', 'previous commit', jump('commit', -1)),
       command('x', 'next failure', jump('failure', 1)),

@@ -1,5 +1,5 @@
 /** Finds causes and effects of events, as far as the log shows them. */
-import { FLAG } from '../shared/page-format.ts'
+import { FLAG, ROLES } from '../shared/page-format.ts'
 import { EVENT, floorIndex, NONE, type Timeline } from './timeline.ts'
 
 /** Events that trigger a turn: one run of a handler, whose later events are effects. */
@@ -8,6 +8,7 @@ const TRIGGER_EVENTS: ReadonlySet<number> = new Set([
   EVENT.timer,
   EVENT.submit,
   EVENT.start,
+  EVENT.invoke,
 ])
 
 /** A turn's lines are logged within this long. In virtual time a turn is instant. */
@@ -20,7 +21,16 @@ export function findCause(timeline: Timeline, row: number): number {
     return timeline.otherEnd[row] ?? NONE
   if (TRIGGER_EVENTS.has(event)) return NONE
   if (isReply(timeline, row)) return findRequest(timeline, row)
-  return findTrigger(timeline, row)
+  // A crash comes from outside, even if it strikes in the middle of a turn.
+  if (ROLES[timeline.role[row] ?? 0] === 'Dead') return NONE
+  const trigger = findTrigger(timeline, row)
+  // Clients may share a lane, and one may start several operations at once.
+  const isAmbiguous =
+    timeline.event[trigger] === EVENT.invoke &&
+    timeline.event[timeline.previousInLane[trigger] ?? NONE] === EVENT.invoke
+  return isAmbiguous || timeline.clientAt(trigger) !== timeline.clientAt(row)
+    ? NONE
+    : trigger
 }
 
 /** The rows of the event's effects, in order. */

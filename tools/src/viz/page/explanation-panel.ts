@@ -56,7 +56,14 @@ function explanationParagraphs({
   const paragraphs: HTMLElement[] = []
   if (rule) {
     const { text, paper } = rule
-    paragraphs.push(h('p', { class: 'rule' }, `${text} `, h('small', {}, `(${paper})`)))
+    const label = h(
+      'b',
+      {},
+      `The ${paper.startsWith('thesis') ? 'thesis' : 'paper'}’s rule: `,
+    )
+    paragraphs.push(
+      h('p', { class: 'rule' }, label, `${text} `, h('small', {}, `(${paper})`)),
+    )
   }
   if (knew.length > 0) paragraphs.push(h('p', { class: 'knew' }, knew.join(' ')))
   if (counted.length > 0) paragraphs.push(quorumDiagram(counted))

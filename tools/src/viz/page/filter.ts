@@ -1,5 +1,6 @@
 import { FLAG, UNRECOGNIZED } from '../shared/page-format.ts'
-import { citedRows } from './conflict.ts'
+import { lostRpcs } from './facts/messages.ts'
+import { citedRows } from './narrative/conflict.ts'
 import type { Timeline } from './timeline.ts'
 
 /** The search and the filters that hide events from the table. */
@@ -103,6 +104,7 @@ export function applyFilters(
   if (foundRows && timeline.isPartial) timeline.message.find(filters.text, foundRows)
   const eventHidden = events.map((name) => filters.events.includes(name))
   const hidden = { ...EMPTY_FILTER_RESULT.hidden }
+  const lost = lostRpcs(timeline)
   const cited = citedRows(timeline)
   const rows = new Int32Array(timeline.rows)
   const matchRows = new Int32Array(hits ? timeline.rows : 0)
@@ -112,7 +114,8 @@ export function applyFilters(
   for (let row = 0; row < timeline.rows; row += 1) {
     const isHit = hits?.[row] === 1
     if (isHit) totalMatches += 1
-    const isHeartbeat = ((timeline.flags[row] ?? 0) & FLAG.heartbeat) !== 0
+    const isHeartbeat =
+      timeline.has(row, FLAG.heartbeat) && !lost.has(timeline.rpc[row] ?? 0)
     if (filters.hideHeartbeats && isHeartbeat && !cited.includes(row))
       hidden.heartbeats += 1
     else if (filters.hideTeardown && timeline.has(row, FLAG.teardown))

@@ -20,7 +20,8 @@ export function helpDialog(commands: readonly KeyCommand[]): HTMLDialogElement {
   ])
   const dialog = h('dialog', { class: 'help', 'aria-label': 'Keyboard shortcuts' })
   dialog.append(
-    h('h2', {}, 'Keyboard shortcuts'),
+    // Otherwise the button gets the focus, which scrolls to the end.
+    h('h2', { tabindex: -1 }, 'Keyboard shortcuts'),
     h('dl', {}, ...rows),
     button('Close', () => dialog.close()),
   )

@@ -17,13 +17,11 @@ const MAX_GAP_PX = 8000
 /** The positions of the visible rows, in px from the top of the first row. */
 export class RowLayout {
   readonly count: number
-  /** The total height of the rows, and the capped height of the scroll area. */
-  readonly height: number
-  readonly scrollHeight: number
   readonly rows: Int32Array
   readonly spacing: RowSpacing
-  /** The height of every row. */
+  /** The usual height of a row. */
   readonly rowHeight: number
+  private readonly ownHeights = new Map<number, number>()
   private readonly tops: Float64Array
   private readonly times: Float64Array
   private readonly pxPerMs: number
@@ -51,8 +49,29 @@ export class RowLayout {
       top += this.rowHeight
     }
     this.tops[rows.length] = top
-    this.height = top
-    this.scrollHeight = Math.min(top, MAX_SCROLL_HEIGHT)
+  }
+
+  /** The total height of the rows. */
+  get height(): number {
+    return this.top(this.count)
+  }
+
+  /** The capped height of the scroll area. */
+  get scrollHeight(): number {
+    return Math.min(this.height, MAX_SCROLL_HEIGHT)
+  }
+
+  heightAt(position: number): number {
+    return this.ownHeights.get(position) ?? this.rowHeight
+  }
+
+  /** Gives one row a height of its own, and moves those below it. */
+  resize(position: number, height: number): void {
+    const growth = height - this.heightAt(position)
+    if (growth === 0) return
+    this.ownHeights.set(position, height)
+    for (let i = position + 1; i <= this.count; i += 1)
+      this.tops[i] = this.top(i) + growth
   }
 
   /**
@@ -71,7 +90,7 @@ export class RowLayout {
   /** The gap below the row at this position when time is drawn to scale. */
   spaceBelow(position: number): number {
     if (this.spacing === 'even') return 0
-    return this.top(position + 1) - this.top(position) - this.rowHeight
+    return this.top(position + 1) - this.top(position) - this.heightAt(position)
   }
 
   /** The position of the row at this y coordinate. */

@@ -1,8 +1,10 @@
 /** Draws every server's log like Figure 6 of the paper, as boxes under their indexes. */
+
 import { escapeControlChars } from '../shared/text.ts'
 import { h } from './dom.ts'
-import { committedNode } from './entry-history.ts'
+import { referenceNodes } from './facts/entries.ts'
 import { abbreviate, formatCount, isNumeric, roleName, serverLabel } from './labels.ts'
+import { rangeText } from './narrative/moments.ts'
 import { abbreviateIndex } from './state-panel.ts'
 import {
   EVENT,
@@ -66,19 +68,7 @@ export function renderLogs(
     .sort((a, b) => b.term - a.term)[0]
   const focus = options.focus ?? changedIndex(timeline, row)
   const { window, entryWidth } = fitWindow(timeline, servers, options.width, focus)
-  const reference = referenceNodes(timeline, leader ? [leader] : servers, window)
-  // An entry that a majority had when it committed is the right one, even if a buggy
-  // leader has another. Any other commit is the bug.
-  for (const { log, state } of servers) {
-    const to = Math.min(window.to, state.commitIndex ?? -1)
-    for (const { index, node } of timeline.entries(log, window.from, to)) {
-      if (reference.get(index) === node) continue
-      reference.set(
-        index,
-        committedNode(timeline, index, row) ?? reference.get(index) ?? node,
-      )
-    }
-  }
+  const reference = referenceNodes(timeline, row, window.from, window.to, leader?.lane)
   const indexes = Array.from(
     { length: window.to - window.from + 1 },
     (_, i) => window.from + i,
@@ -108,7 +98,7 @@ export function renderLogs(
   const key = `t2: term 2 · thick line: committed · ✓ applied · red: missing or different${
     leader?.state.nextIndex ? ' · ● matchIndex · ▲ nextIndex' : ''
   }`
-  const title = h('h2', {}, 'Logs', h('small', {}, ` ${options.caption}`))
+  const title = h('small', {}, options.caption)
   return [
     h('div', { class: 'logs-head' }, title, h('p', { class: 'muted key' }, key)),
     table,
@@ -173,24 +163,6 @@ function fitWindow(
   return { window: windowOf(countFor(entryWidth)), entryWidth }
 }
 
-/** By index: the log tree node that most of these servers have. */
-function referenceNodes(
-  timeline: Timeline,
-  servers: readonly Server[],
-  { from, to }: Window,
-): Map<number, number> {
-  const counts = new Map<number, number>()
-  const common = new Map<number, number>()
-  for (const { index, node } of servers.flatMap(({ log }) =>
-    timeline.entries(log, from, to),
-  )) {
-    const count = (counts.get(node) ?? 0) + 1
-    counts.set(node, count)
-    if (count > (counts.get(common.get(index) ?? 0) ?? 0)) common.set(index, node)
-  }
-  return common
-}
-
 function serverHead(timeline: Timeline, server: Server, row: number): HTMLElement {
   const { lane, label, role, term, isCrashed } = server
   const outsider = timeline.outsiderAt(lane, row)
@@ -230,7 +202,7 @@ function logCells(
   const shown = indexes.filter((index) => index > compacted)
   const entries = timeline.entries(server.log, from, indexes.at(-1) ?? from)
   const earlier = Math.min(server.lastIndex, from - 1)
-  const prefix = h('td', { colspan: 1 + indexes.length - shown.length, class: 'more' })
+  const prefix = h('div', { class: 'prefix' })
   if (compacted >= first) {
     const box = h(
       'div',
@@ -239,13 +211,18 @@ function logCells(
     )
     box.title = `The entries up to ${compacted} have been compacted into a snapshot`
     prefix.append(box)
-  } else if (earlier >= first) prefix.append(`… ${abbreviateIndex(earlier) ?? earlier}`)
+  }
+  if (earlier > compacted) prefix.append(gap(compacted + 1, earlier, 'not shown'))
+  const lacksFrom = Math.max(earlier, compacted) + 1
+  if (lacksFrom < from) prefix.append(gap(lacksFrom, from - 1, 'missing'))
   const progress = progressOf(server, leader)
   // A leader sends nothing to a server that it has removed.
   const isMember = leader && (leader.state.members?.includes(server.id) ?? true)
   const cells = shown.map((index) => {
     const entry = entries.find((each) => each.index === index)
     const isMissing = isMember && reference.has(index) && server.role !== 'Unknown'
+    if (!entry && index <= server.lastIndex)
+      return h('td', {}, gap(index, index, 'not logged'))
     const cell = h(
       'td',
       {},
@@ -259,7 +236,18 @@ function logCells(
     if (progress?.next === index) cell.append(pointer('next', '▲', index))
     return cell
   })
-  return [prefix, ...cells]
+  return [
+    h('td', { colspan: 1 + indexes.length - shown.length, class: 'more' }, prefix),
+    ...cells,
+  ]
+}
+
+/** Stands for entries that have no box. */
+function gap(from: number, to: number, reason: string): HTMLElement {
+  const isMissing = reason === 'missing'
+  const title = `${rangeText('entry', from, to)}: ${reason}`
+  const text = isMissing ? '…' : `… ${abbreviateIndex(to) ?? to}`
+  return h('span', { class: isMissing ? 'gap missing' : 'gap', title }, text)
 }
 
 /** What the leader believes about a follower's log. */

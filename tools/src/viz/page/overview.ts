@@ -1,7 +1,7 @@
 import { ROLES } from '../shared/page-format.ts'
 import { h, listen } from './dom.ts'
 import { abbreviate, durationText, formatCount, roleName } from './labels.ts'
-import { MOMENT_ICONS, type MomentKind } from './moments.ts'
+import { MOMENT_ICONS, type MomentKind } from './narrative/moments.ts'
 import { storyOf } from './story.ts'
 import { floorIndex, NONE, type Timeline } from './timeline.ts'
 import { TimeScale } from './timescale.ts'

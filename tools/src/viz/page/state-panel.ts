@@ -24,7 +24,11 @@ export function renderStatePanel(timeline: Timeline, row: number): HTMLElement {
   )
   return h(
     'section',
-    { class: 'states', 'aria-label': 'Every server at this event' },
+    {
+      class: 'states',
+      hidden: servers.length === 0,
+      'aria-label': 'Every server at this event',
+    },
     h(
       'h2',
       {},
@@ -61,9 +65,9 @@ function deposedNotes(timeline: Timeline, row: number): HTMLElement[] {
     }
     const text =
       `${laneName(timeline, lane)} still thinks it is the leader. It was deposed ` +
-      `at event ${formatCount(deposed.fromRow + 1)}, when ${successor} won term ${deposed.term}. A ` +
-      'majority has moved to that term and will reject its entries. It will step down ' +
-      'as soon as it sees the higher term (§5.1).'
+      `at event ${formatCount(deposed.fromRow + 1)}, when ${successor} won term ${deposed.term}. ` +
+      'By the paper’s rules, a majority now rejects its entries, and it must step ' +
+      'down when it learns of that term (§5.1).'
     return [h('p', { class: 'deposed-note' }, text)]
   })
 }

@@ -2,7 +2,7 @@ import { escapeControlChars, shorten } from '../shared/text.ts'
 import { button, h, listen } from './dom.ts'
 import { KEY_STEPS } from './keys.ts'
 import { formatCount } from './labels.ts'
-import { MOMENT_ICONS, type Moment } from './moments.ts'
+import { MOMENT_ICONS, type Moment } from './narrative/moments.ts'
 import { floorIndex, type Timeline } from './timeline.ts'
 
 /** How many moments to show before and after the current one. */

@@ -149,7 +149,7 @@ function termButton(timeline: Timeline, summary: TermSummary): HTMLElement {
   const isOwnVoteOnly = voters.length === 1 && voters[0] === leader
   const votes = isOwnVoteOnly
     ? 'no votes from others logged'
-    : `votes from ${voters.join(', ')}`
+    : `votes cast by ${voters.join(', ')}`
   const boundPrefix = isLowerBound ? 'at least ' : ''
   const facts = [
     ...(voters.length > 0 ? [votes] : []),

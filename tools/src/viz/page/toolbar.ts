@@ -1,5 +1,6 @@
 import { FLAG, UNRECOGNIZED } from '../shared/page-format.ts'
 import { button, h, listen } from './dom.ts'
+import { committedCount, faultStarts } from './facts/totals.ts'
 import {
   type FilterResult,
   type Filters,
@@ -38,12 +39,7 @@ export interface ToolbarState {
   readonly note: string
 }
 
-const JUMP_TARGETS: readonly (readonly [MarkKind, string])[] = [
-  ['leader', 'leader'],
-  ['fault', 'fault'],
-  ['commit', 'commit'],
-  ['failure', 'failure'],
-]
+const JUMP_TARGETS: readonly MarkKind[] = ['leader', 'fault', 'commit', 'failure']
 
 /** The search box, filters, jump buttons and count of visible events. */
 export class Toolbar {
@@ -78,9 +74,14 @@ export class Toolbar {
   )
   private readonly menus = h('span', { class: 'menus' })
   private readonly jumpBar = h('span', { class: 'jumps' })
+  private readonly note = h('small')
   private readonly status = h('p', { class: 'count', role: 'status' })
 
-  constructor(timeline: Timeline, actions: ToolbarActions) {
+  constructor(
+    timeline: Timeline,
+    actions: ToolbarActions,
+    ...extraControls: HTMLElement[]
+  ) {
     this.timeline = timeline
     this.actions = actions
     this.search = h('input', {
@@ -126,9 +127,14 @@ export class Toolbar {
         ? label(this.otherLinesBox, 'Show other lines')
         : null,
       mayHaveHeartbeats(timeline) ? label(this.heartbeatsBox, 'Hide heartbeats') : null,
-      label(this.toScaleBox, 'Time to scale'),
-      label(this.lanesBox, 'Lanes'),
-      this.jumpBar,
+      dropdown(
+        'More',
+        label(this.toScaleBox, 'Time to scale'),
+        label(this.lanesBox, 'Lanes'),
+        this.jumpBar,
+        this.note,
+      ),
+      ...extraControls,
       button('?', actions.help, {
         'aria-label': 'Keyboard shortcuts',
         title: 'Keyboard shortcuts (?)',
@@ -187,7 +193,7 @@ export class Toolbar {
         }),
       )
     }
-    if (note) this.status.append(` · ${note}`)
+    this.note.textContent = note
   }
 
   /** Shows the selected event's position among the search matches. */
@@ -248,27 +254,41 @@ export class Toolbar {
       this.actions.setFilters({ [key]: hidden })
     }
     const rows = boxes.map(({ box, value }) => label(box, formatValue(value)))
-    return h(
-      'details',
-      { class: 'menu', name: 'menu' },
-      h('summary', {}, title),
-      h('div', { class: 'choices' }, ...rows),
-    )
+    return dropdown(title, ...rows)
   }
 
   private jumpButtons(): HTMLElement[] {
-    const groups = JUMP_TARGETS.filter(([kind]) => this.timeline.marks[kind].length > 0)
-    return groups.map(([kind, name]) => {
+    const groups = JUMP_TARGETS.filter((kind) => this.timeline.marks[kind].length > 0)
+    return groups.map((kind) => {
       const jump = (direction: 1 | -1) => () => this.actions.go(kind, direction)
       return h(
         'span',
-        { class: 'jump', role: 'group', 'aria-label': `Jump to ${name}` },
-        button('‹', jump(-1), { 'aria-label': `Previous ${name}` }),
-        h('span', {}, countWithNoun(this.timeline.marks[kind].length, name)),
-        button('›', jump(1), { 'aria-label': `Next ${name}` }),
+        { class: 'jump', role: 'group', 'aria-label': `Jump to ${kind}` },
+        button('‹', jump(-1), { 'aria-label': `Previous ${kind}` }),
+        h('span', {}, jumpLabel(this.timeline, kind)),
+        button('›', jump(1), { 'aria-label': `Next ${kind}` }),
       )
     })
   }
+}
+
+function dropdown(title: string, ...choices: HTMLElement[]): HTMLElement {
+  return h(
+    'details',
+    { class: 'menu', name: 'menu' },
+    h('summary', {}, title),
+    h('div', { class: 'choices' }, ...choices),
+  )
+}
+
+function jumpLabel(timeline: Timeline, kind: MarkKind): string {
+  const { length } = timeline.marks[kind]
+  if (kind === 'leader') return countWithNoun(length, 'election won', 'elections won')
+  if (kind === 'fault') return countWithNoun(faultStarts(timeline).size, 'fault')
+  if (kind !== 'commit') return 'failure'
+  // Such a log doesn't show what was committed before it began.
+  if (timeline.isPartial || timeline.header.status === 'log') return 'commits'
+  return `${countWithNoun(committedCount(timeline), 'entry', 'entries')} committed`
 }
 
 function mayHaveHeartbeats({ isPartial, flags }: Timeline): boolean {

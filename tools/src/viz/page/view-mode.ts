@@ -19,7 +19,7 @@ const NARROW_TABLE_WIDTH = 640
 export function bestViewMode(width: number, lanes: readonly LaneKind[]): ViewMode {
   const servers = lanes.filter((kind) => kind === 'server').length
   const columnUnits = servers + (lanes.length - servers) * OTHER_COLUMN_RATIO
-  return width - TIME_WIDTH >= columnUnits * MIN_SERVER_COLUMN_WIDTH
+  return servers > 0 && width - TIME_WIDTH >= columnUnits * MIN_SERVER_COLUMN_WIDTH
     ? 'columns'
     : 'lanes'
 }
@@ -37,7 +37,7 @@ export function maxSentenceLines(width: number): number {
   return isNarrow(width) ? 3 : 2
 }
 
-/** All rows have the same height, so that none has to be measured. */
+/** All rows but a failure's have the same height, so that they need no measuring. */
 export function rowHeightFor(viewMode: ViewMode, lines: number): number {
   return viewMode === 'columns' ? COLUMN_ROW_HEIGHT : lines * LINE_HEIGHT + ROW_PADDING
 }

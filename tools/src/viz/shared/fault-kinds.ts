@@ -11,6 +11,9 @@ const ENDED_KINDS: ReadonlyMap<string, string> = new Map([
   ['fast-link', 'slow-link'],
   ['fast-machine', 'slow-machine'],
   ['fast-disk', 'slow-disk'],
+  ['empty-disk', 'full-disk'],
+  ['put-cable', 'pull-cable'],
+  ['good-cable', 'narrow-cable'],
 ])
 
 /** The kind of fault that this event ends, or null if it starts one. */
@@ -72,4 +75,9 @@ export function describeFault(
     default:
       return otherwise
   }
+}
+
+/** Older logs include faults on the link from a server to itself, which nothing uses. */
+export function isSelfLink({ from, to }: Fault): boolean {
+  return from !== undefined && from === to
 }

@@ -73,7 +73,7 @@ async function fingerprint({ folder }: PageKind): Promise<string> {
   const { version } = createRequire(import.meta.url)('esbuild/package.json')
   hash.update(version)
   for (const dir of new Set([...sourceDirs, folder])) {
-    for (const name of (await readdir(dir)).sort()) {
+    for (const name of (await readdir(dir, { recursive: true })).sort()) {
       if (!/\.(ts|css|woff2)$/.test(name)) continue
       hash.update(`\n${name}\n`).update(await readFile(join(dir, name)))
     }

@@ -1,5 +1,5 @@
 import type { Fault } from '../shared/event.ts'
-import { kindEndedBy } from '../shared/fault-kinds.ts'
+import { isSelfLink, kindEndedBy } from '../shared/fault-kinds.ts'
 import type { FaultSpan } from '../shared/page-format.ts'
 
 export { kindEndedBy }
@@ -32,6 +32,7 @@ export class FaultSpans {
   }
 
   add(row: number, fault: Fault): void {
+    if (isSelfLink(fault)) return
     const { kind, groups } = fault
     const target = faultTarget(fault)
     const endedKind = kindEndedBy(fault)
@@ -39,7 +40,8 @@ export class FaultSpans {
       this.endWhere(row, (span) => span.kind === 'partition' || span.kind === 'cut')
     } else if (endedKind !== null) {
       const isSameFault = (span: ActiveFault) =>
-        span.kind === endedKind && span.to === fault.to
+        (span.kind === endedKind && span.to === fault.to) ||
+        (kind === 'good-cable' && span.kind === 'unruly-cable')
       this.endWhere(
         row,
         (span) => span.place === target && isSameFault(span),
@@ -100,6 +102,7 @@ function faultTarget({ peer, from }: Fault): FaultTarget {
 
 /** Describes a fault event with the affected server and the marker's label. */
 export function faultText(fault: Fault): string {
+  if (isSelfLink(fault)) return 'no effect'
   const { kind, peer, from, to, after: _, ...more } = fault
   const direction = from === undefined ? '' : ` ${from}${destinationSuffix(to)}`
   const endedKind = kindEndedBy(fault)
@@ -112,15 +115,6 @@ export function faultText(fault: Fault): string {
 }
 
 /** The labels for a fault's start and end markers. */
-/** The faults that chaos testing injects into a machine, by their kind in a log. */
-const MACHINE_FAULT_LABELS: ReadonlyMap<string, string> = new Map([
-  ['pull-cable', 'network down'],
-  ['put-cable', 'network up'],
-  ['narrow-cable', 'bandwidth limited'],
-  ['unruly-cable', 'packets delayed, duplicated and reordered'],
-  ['good-cable', 'network restored'],
-])
-
 function faultLabels(fault: Fault, direction = destinationSuffix(fault.to)): Labels {
   const { kind, after, rate, label } = fault
   switch (kind) {
@@ -151,10 +145,16 @@ function faultLabels(fault: Fault, direction = destinationSuffix(fault.to)): Lab
       return [`slow link${direction}`, `fast link${direction}`]
     case 'slow-machine':
       return ['slow machine', 'fast machine']
+    case 'pull-cable':
+      return ['network down', 'network up']
+    case 'narrow-cable':
+      return ['bandwidth limited', 'network restored']
+    case 'unruly-cable':
+      return ['packets delayed, duplicated and reordered', 'network restored']
     case 'slow-disk':
       return ['slow disk', 'fast disk']
     default: {
-      const name = `${MACHINE_FAULT_LABELS.get(kind) ?? kind}${direction}`
+      const name = `${kind}${direction}`
       return [label ?? name, `${name} ends`]
     }
   }

@@ -116,12 +116,11 @@ function appendText(event: RunEvent, { changeAt }: LabelContext): string | null 
   return change ?? entryText('appends', first.index, first.command)
 }
 
-/** Shows a follower's matchIndex, or its nextIndex while nothing is known to match. */
+/** The leader's belief about a follower, by the names of its two indexes. */
 function progressText(event: RunEvent): string | null {
   const { peer, matchIndex, nextIndex } = event
   if (!isInteger(peer) || !isInteger(matchIndex) || !isInteger(nextIndex)) return null
-  if (matchIndex === 0) return `next to ${peer}: entry ${nextIndex}`
-  return `server ${peer} has up to ${matchIndex}`
+  return `S${peer}: match ${matchIndex}, next ${nextIndex}`
 }
 
 /** Labels the start of a snapshot, its completion, or the compaction that follows. */

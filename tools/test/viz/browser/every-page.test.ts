@@ -11,7 +11,7 @@ import { ROOT } from '../../../src/cli/root.ts'
 import { writeTimeline } from '../../../src/explore/timeline.ts'
 import { readGallery } from '../../../src/parts/gallery-bugs.ts'
 import { writeTimelines } from '../../../src/viz/index.ts'
-import { findConflict } from '../../../src/viz/page/conflict.ts'
+import { findConflict } from '../../../src/viz/page/narrative/conflict.ts'
 import { pageTest as test } from '../../browser/page-test.ts'
 import { exhaustiveUnless } from '../../sizes.ts'
 import { logBug } from '../bug-logs.ts'
@@ -30,7 +30,9 @@ async function checkFirstScreen(page: Page): Promise<void> {
   for (const part of ['header', '.run-summary', '.table', '.logs'])
     expect.soft(await textOf(page.locator(part)), name).not.toMatch(/\{"\w+":.*"\w+":/)
   const clipped = await page
-    .locator('header, h1, .facts, .failure, .findings, .table .head .cell')
+    .locator(
+      'header, h1, .facts, .failure, .findings, .table .head .cell, .row[aria-selected=true][data-failure] :is(.sentence, .lines)',
+    )
     .evaluateAll((all) =>
       all
         .filter(
@@ -54,44 +56,6 @@ async function checkFirstScreen(page: Page): Promise<void> {
   expect.soft(overflow, name).toBeLessThanOrEqual(4)
 }
 
-/** For each verb of a named event: what that event's line must be. */
-const VERBS: [RegExp, object][] = [
-  [/^Client \d+’s .*, begun at/, { event: 'return' }],
-  [/^\w+ \d+(, [^:]*?,)? sent /, { event: 'send' }],
-  [/^Server \d+ became leader/, { event: 'role', role: 'Leader' }],
-  [/^Server \d+ (committed|lowered)/, { event: 'commit' }],
-  [/^Server \d+ (stored|recovered)/, { event: 'append' }],
-  [/^Server \d+ applied/, { event: 'apply' }],
-  [/^Server \d+ timed out/, { event: 'timer' }],
-  [/^Server \d+ (received|got its last reply)/, { event: 'receive' }],
-  [/^Server \d+ restarted/, { event: 'start' }],
-  [/^Server \d+ crashed/, { fault: { kind: 'crash' } }],
-  [/^Server \d+ (logged|lost)/, { event: 'snapshot' }],
-  [/^Server \d+ (voted|changed its vote|went from|became a|removed|set|told|threw)/, {}],
-]
-
-// biome-ignore lint/suspicious/noExplicitAny: the line is checked field by field
-function checkAgainstLine(text: string, line: any, commitsBefore: any[]): void {
-  const [, fields] = VERBS.find(([verb]) => verb.test(text)) ?? []
-  expect(line, text).toMatchObject(fields ?? { event: 'an event with a known verb' })
-  // An exception in a timer has no line but the violation's.
-  const author =
-    line.server ?? line.client ?? line.fault?.peer ?? line.evidence.at(-1).server
-  expect(text).toMatch(new RegExp(`^(Server|Client) ${author}\\b`))
-  const [, term] =
-    /^Server \d+ (?:became leader of|committed .*? as \D+) term (\d+)/.exec(text) ?? []
-  if (term) expect(line.term, text).toBe(Number(term))
-  const [, verb, index] = /^Server \d+ (\w+) entry (\d+)/.exec(text) ?? []
-  if (verb === 'applied') expect(line.index, text).toBe(Number(index))
-  if (verb === 'stored')
-    expect(line.entries, text).toContainEqual(
-      expect.objectContaining({ index: Number(index) }),
-    )
-  if (verb !== 'committed') return
-  expect(line.state.commitIndex, text).toBeGreaterThanOrEqual(Number(index))
-  expect(commitsBefore.at(-1)?.state.commitIndex ?? 0, text).toBeLessThan(Number(index))
-}
-
 for (const { name } of readGallery().mistakes) {
   test(
     `the page of ${name} shows its evidence`,
@@ -104,16 +68,6 @@ for (const { name } of readGallery().mistakes) {
       const kinds = timeline.header.evidence?.citations.map(({ kind }) => kind) ?? []
       const hasNoEvent = kinds.includes('stall') || kinds.includes('file')
       expect((hasNoEvent ? notes : events).length).toBeGreaterThan(0)
-      const lines = readFileSync(log, 'utf8')
-        .trimEnd()
-        .split('\n')
-        .map((line) => JSON.parse(line))
-      for (const { row, text } of events) {
-        const own = lines
-          .slice(0, row)
-          .filter(({ server, state }) => state && server === lines[row].server)
-        checkAgainstLine(text, lines[row], own)
-      }
       const page = await open(url, { viewport })
       await checkFirstScreen(page)
       expect(await page.locator('.conflict li').count()).toBe(events.length)

@@ -143,6 +143,7 @@ test.each([3, 5, 7])('no message is clipped on a phone with %i servers', async (
 
 test('a checkbox or a key switches the view mode, which is saved in the URL', async () => {
   const page = await open(urlsBySize.get(3) ?? '', LAPTOP)
+  await page.getByText('More', { exact: true }).click()
   await page.getByLabel('Lanes').check()
   const headers = await page.locator('.head .cell').allInnerTexts()
   expect(headers).toEqual(['ms', 'TEST', 'S0', 'S1', 'S2', 'What happened'])

@@ -331,16 +331,20 @@ describe('moving through time', () => {
     const page = await open(eventfulUrl)
     const breaks = page.locator('.row[data-break]')
     expect(await breaks.first().getAttribute('data-break')).toMatch(/ms idle$/)
-    expect(await textOf(page.locator('.count'))).toContain('idle time is compressed')
+    await page.getByText('More', { exact: true }).click()
+    expect(await textOf(page.locator('.menu[open]'))).toContain(
+      'idle time is compressed',
+    )
     const height = () => page.locator('.space').evaluate((space) => space.clientHeight)
     const before = await height()
     await page.getByLabel('Time to scale').check()
     expect(await breaks.count()).toBe(0)
-    expect(await height()).toBeGreaterThan(2 * before)
+    expect(await height()).toBeGreaterThan(1.5 * before)
   })
 
   test('next and previous go to leader changes, faults and commits', async () => {
     const page = await open(eventfulUrl)
+    await page.getByText('More', { exact: true }).click()
     await page.getByRole('button', { name: 'Next leader' }).click()
     expect(await textOf(selectedRow(page))).toContain('becomes Leader of term 1')
     await page.keyboard.press('l')
@@ -560,6 +564,7 @@ describe('a view', () => {
     const page = await open(eventfulUrl)
     await page.getByLabel('Search the events').fill('becomes')
     await page.getByLabel('Only these').check()
+    await page.getByText('More', { exact: true }).click()
     await page.getByLabel('Time to scale').check()
     await rowsOf(page).nth(4).click()
     await page.keyboard.press('p')

@@ -41,6 +41,22 @@ test('a timeline opens on its story, and Back undoes a jump', async () => {
   await expect.poll(() => selectedRow(page).getAttribute('data-row')).toBe('0')
 })
 
+test('a low window has room for twelve events, and for the selected one’s rule', async () => {
+  const viewport = { width: 1280, height: 720 }
+  const page = await open(await writeTimelinePage('room', eventfulLog()), { viewport })
+  const bottom = (selector: string) =>
+    page.locator(selector).evaluate((box) => box.getBoundingClientRect().bottom)
+  expect(await bottom('.row:nth-child(12)')).toBeLessThanOrEqual(await bottom('.table'))
+  await page.getByRole('button', { name: 'Logs' }).click()
+  await page.getByRole('button', { name: 'Overview' }).click()
+  expect(await page.locator('.logs table').isVisible()).toBe(true)
+  expect(await page.locator('.strip').isVisible()).toBe(false)
+  await page.locator('.moment-leader').last().click()
+  expect(await bottom('.knew')).toBeLessThan(viewport.height)
+  await page.keyboard.press('?')
+  expect(await page.locator('.help').evaluate((help) => help.scrollTop)).toBe(0)
+})
+
 test('a failing page leaves two thirds of a phone’s screen for its content', async () => {
   const log = eventfulLog('a long name '.repeat(9), new Error('a reason\n'.repeat(9)))
   const viewport = { width: 380, height: 740 }
@@ -54,7 +70,7 @@ test('the terms are one click away, and s returns to the story', async () => {
   const page = await open(await writeTimelinePage('summary', eventfulLog()))
   await page.locator('.terms > summary').click()
   const terms = page.locator('.term-list li > button')
-  expect(await textOf(terms.first())).toMatch(/Term 1\s+★ Server \d.*votes from/is)
+  expect(await textOf(terms.first())).toMatch(/Term 1\s+★ Server \d.*votes cast by/is)
   expect(await textOf(page.locator('aside'))).not.toContain('Unknown')
   expect(await page.locator('.status').allTextContents()).toEqual(['pass'])
   await terms.nth(1).click()

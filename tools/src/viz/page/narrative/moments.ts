@@ -1,6 +1,7 @@
 /** The moments of a story, how repeats collapse, and the words that they share. */
-import { serverLabel } from './labels.ts'
-import { floorIndex, type LogEntry, type Timeline } from './timeline.ts'
+
+import { serverLabel } from '../labels.ts'
+import { floorIndex, type Timeline } from '../timeline.ts'
 
 /** Each kind's icon, most important first. */
 export const MOMENT_ICONS = {
@@ -157,7 +158,7 @@ export class MomentList {
       term[second.row] ?? 0,
       term[leaders.at(-2)?.row ?? 0] ?? 0,
     )
-    const text = `${leaders.length - 2} more leaders were elected in ${terms}`
+    const text = `${leaders.length - 2} more elections were won in ${terms}`
     return [
       ...elections.filter(({ row }) => row <= first.row),
       { ...second, lastRow: leaders.at(-2)?.row ?? second.row, text },
@@ -172,6 +173,12 @@ export function serverNames(timeline: Timeline, lanes: readonly number[]): strin
     .sort((a, b) => a - b)
     .map((lane) => serverLabel(timeline, timeline.header.lanes[lane]?.id))
   return `${names.length > 1 ? 'Servers' : 'Server'} ${listWords(names)}`
+}
+
+/** "client 100", or "servers 0 and 2". */
+export function listIds(noun: string, ids: readonly number[]): string {
+  const names = ids.toSorted((a, b) => a - b).map(String)
+  return `${noun}${ids.length > 1 ? 's' : ''} ${listWords(names)}`
 }
 
 export function listWords(words: readonly string[]): string {
@@ -203,11 +210,6 @@ export function describeEntries(
     entry.kind === 'text' ? `“${entry.command}”` : entry.command,
   )
   return `${range} (${commands.join(', ')})`
-}
-
-/** False for a no-op or a configuration. */
-export function isCommand({ kind }: LogEntry): boolean {
-  return kind !== 'no-op' && kind !== 'configuration'
 }
 
 export function capitalize(text: string): string {

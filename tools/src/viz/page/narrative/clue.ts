@@ -1,9 +1,11 @@
 /** An event behind a failure, and the phrases that describe such events. */
-import { FLAG } from '../shared/page-format.ts'
-import { findCause } from './causes.ts'
-import { roleName, rowText } from './labels.ts'
+
+import { FLAG } from '../../shared/page-format.ts'
+import { lastEntry } from '../facts/entries.ts'
+import { trigger } from '../facts/servers.ts'
+import { roleName, rowText } from '../labels.ts'
+import { EVENT, NONE, type Timeline } from '../timeline.ts'
 import { type Moment, serverNames } from './moments.ts'
-import { EVENT, NONE, type Timeline } from './timeline.ts'
 
 export type Clue = Pick<Moment, 'row' | 'lastRow' | 'text'>
 
@@ -23,11 +25,6 @@ export function standing(timeline: Timeline, row: number): string {
   if (role !== 'leader') return `a ${role} in term ${term}`
   const deposed = timeline.deposedAt(timeline.lane[row] ?? 0, row)
   return `leader of term ${term}${deposed ? ` (term ${deposed.term} already had a leader)` : ''}`
-}
-
-/** The event that began a row's turn, or NONE. */
-export function trigger(timeline: Timeline, row: number): number {
-  return timeline.event[row] === EVENT.receive ? row : findCause(timeline, row)
 }
 
 /** The message that arrives at a row, with its sender and contents. */
@@ -55,23 +52,8 @@ export function membersAfter(timeline: Timeline, lane: number, row: number): str
 
 /** Completes "its log". */
 export function logEnd(timeline: Timeline, lane: number, row: number): string {
-  const head = timeline.logAt(lane, row)
-  if (head === 0) return 'was empty'
-  const { index, term } = timeline.entry(head)
-  return `ended with entry ${index} of term ${term}`
-}
-
-/** The last row before `row` at which its server received a request from a leader. */
-export function lastContact(timeline: Timeline, row: number, leader?: number): number {
-  const contact = timeline.laneRows[timeline.lane[row] ?? 0]?.findLast(
-    (at) =>
-      at < row &&
-      timeline.event[at] === EVENT.receive &&
-      !timeline.has(at, FLAG.reply) &&
-      timeline.methodName(at) === 'AppendEntries' &&
-      (leader === undefined || timeline.peer[at] === leader),
-  )
-  return contact ?? NONE
+  const last = lastEntry(timeline, lane, row)
+  return last ? `ended with entry ${last.index} of term ${last.term}` : 'was empty'
 }
 
 export function msBetween(timeline: Timeline, from: number, to: number): string {

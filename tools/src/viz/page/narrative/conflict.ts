@@ -1,25 +1,21 @@
 /** Finds the events that a failure cites, and says what is wrong with each. */
+
 import type {
   Citation,
   ExceptionCitation,
   OperationCitation,
-} from '../../testlog/evidence.ts'
-import { citedOperation, FLAG } from '../shared/page-format.ts'
-import {
-  type Clue,
-  clue,
-  logEnd,
-  messageAt,
-  msBetween,
-  standing,
-  trigger,
-} from './clue.ts'
-import { changeClues, electionClues, voteClues } from './election-clues.ts'
-import { entryClues } from './entry-clues.ts'
-import { countWithNoun } from './labels.ts'
+} from '../../../testlog/evidence.ts'
+import { citedOperation } from '../../shared/page-format.ts'
+import { citedRow } from '../facts/citations.ts'
+import { unansweredRequests } from '../facts/messages.ts'
+import { trigger } from '../facts/servers.ts'
+import { countWithNoun } from '../format-numbers.ts'
+import { EVENT, NONE, type Timeline } from '../timeline.ts'
+import { type Clue, clue, logEnd, messageAt, msBetween, standing } from './clue.ts'
+import { changeClues, electionClues, voteClue } from './election-clues.ts'
+import { entryClues, snapshotClue } from './entry-clues.ts'
 import { capitalize, listWords, serverNames } from './moments.ts'
 import { firstTimeoutClues, stallClues } from './stall-clues.ts'
-import { EVENT, NONE, type Timeline } from './timeline.ts'
 
 export interface Conflict {
   readonly events: readonly Clue[]
@@ -64,10 +60,6 @@ function cluesFor(
   end: number,
 ): (Clue | string)[] {
   switch (citation.kind) {
-    case 'election':
-      return electionClues(timeline, citation, end)
-    case 'vote':
-      return voteClues(timeline, citation, end)
     case 'change':
       return changeClues(timeline, timeline.laneOfServer(citation.server), end)
     case 'unanswered':
@@ -82,12 +74,17 @@ function cluesFor(
       return stallClues(timeline, citation, end)
     case 'file':
       return [
-        'the storage code failed a test of its own, on real files. The servers’ events play no part in it',
+        'the storage code failed a test of its own, on real files and without a cluster',
         citation.steps,
       ]
-    default:
-      return entryClues(timeline, citation, end)
   }
+  const row = citedRow(timeline, citation, end)
+  if (row === undefined) return []
+  if (citation.kind === 'election')
+    return electionClues(timeline, row, citation.leaseHolder)
+  if (citation.kind === 'vote') return [voteClue(timeline, row)]
+  if (citation.kind === 'snapshot') return [snapshotClue(timeline, row)]
+  return entryClues(timeline, citation, row, end)
 }
 
 function operationClues(timeline: Timeline, citation: OperationCitation): Clue[] {
@@ -124,31 +121,14 @@ function operationClues(timeline: Timeline, citation: OperationCitation): Clue[]
 function responder(timeline: Timeline, sent: number): string {
   if (sent === NONE) return ''
   const lane = timeline.lane[sent] ?? 0
-  // A server traces an entry after applying it, which is after it has replied.
-  const next =
-    timeline.laneRows[lane]?.find(
-      (row) => row > sent && timeline.event[row] !== EVENT.send,
-    ) ?? NONE
-  const isApplying =
-    timeline.event[next] === EVENT.apply && timeline.times[next] === timeline.times[sent]
-  const { lastApplied = 0 } = timeline.stateAt(lane, isApplying ? next : sent)
-  const applied = isApplying
-    ? `as it applied entry ${lastApplied}`
-    : `with lastApplied ${lastApplied}`
+  const { lastApplied = 0 } = timeline.stateAt(lane, sent)
+  const applied =
+    lastApplied > 0 ? `after applying entry ${lastApplied}` : 'with lastApplied 0'
   return `${serverNames(timeline, [lane])}, ${standing(timeline, sent)}, answered ${applied}`
 }
 
 function unansweredClues(timeline: Timeline, lane: number): Clue[] {
-  const waiting = new Map<number | undefined, number>()
-  for (const row of timeline.laneRows[lane] ?? []) {
-    const event = timeline.event[row]
-    const isFromClient = timeline.laneOfServer(timeline.peer[row] ?? NONE) === NONE
-    if (event === EVENT.start) waiting.clear()
-    if (event === EVENT.receive && isFromClient) waiting.set(timeline.rpc[row], row)
-    if (event === EVENT.send && !timeline.has(row, FLAG.teardown))
-      waiting.delete(timeline.rpc[row])
-  }
-  const [row, ...more] = waiting.values()
+  const [row, ...more] = unansweredRequests(timeline, lane)
   if (row === undefined) return []
   const others =
     more.length > 0 ? `, or to ${countWithNoun(more.length, 'later request')}` : ''

@@ -1,0 +1,50 @@
+/** The leaders in a story, and the campaigns that led nowhere. */
+
+import { FLAG } from '../../shared/page-format.ts'
+import {
+  failedCampaigns,
+  repeatedPreVotes,
+  rivalsAt,
+  stepDowns,
+} from '../facts/elections.ts'
+import type { Timeline } from '../timeline.ts'
+import { type MomentList, rangeText, serverNames } from './moments.ts'
+
+const CONDITIONS = { disconnect: ', isolated, ', partition: ', partitioned, ' }
+
+export function addElections(timeline: Timeline, moments: MomentList): void {
+  const { term } = timeline
+  for (const row of timeline.marks.leader) {
+    if (timeline.has(row, FLAG.teardown)) continue
+    const rivals = rivalsAt(timeline, row)
+    const names = serverNames(timeline, rivals).toLowerCase()
+    const suffix = rivals.length > 0 ? `, before ${names} had stepped down` : ''
+    moments.addAbout(
+      'leader',
+      row,
+      timeline.lane[row] ?? 0,
+      `became leader of term ${term[row]}${suffix}`,
+    )
+  }
+  for (const row of stepDowns(timeline)) {
+    const predicate = timeline.changesTerm(row)
+      ? `learned of term ${term[row]} and stepped down`
+      : `stepped down, still in term ${term[row]}`
+    moments.addAbout('stepDown', row, timeline.lane[row] ?? 0, predicate)
+  }
+  for (const { lane, rows, fault } of failedCampaigns(timeline)) {
+    const [from = 0, to = 0] = [term[rows[0]], term[rows.at(-1) ?? 0]]
+    const share = rows.length <= to - from ? `${rows.length} of the ` : ''
+    const predicate = `${fault ? CONDITIONS[fault] : ' '}campaigned in ${share}${rangeText('term', from, to)} without winning`
+    const describe = (lanes: readonly number[]) =>
+      serverNames(timeline, lanes) + predicate
+    moments
+      .group(predicate, 'campaign', rows[0], 'stretch', describe, rows.at(-1))
+      .push(lane)
+  }
+  for (const { lane, rows, fault } of repeatedPreVotes(timeline)) {
+    const subject = serverNames(timeline, [lane]) + (fault ? CONDITIONS[fault] : ' ')
+    const predicate = `asked for pre-votes ${rows.length} times, but stayed in term ${term[rows[0]]}`
+    moments.add('campaign', rows[0], subject + predicate, rows.at(-1))
+  }
+}
