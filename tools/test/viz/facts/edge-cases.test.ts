@@ -5,6 +5,13 @@ import type { Entry, ServerView } from '../../../src/simulator/view.ts'
 import { testLogger } from '../../../src/testlog/logger.ts'
 import { ruleNameForEvent } from '../../../src/testlog/rules.ts'
 import { electionAt } from '../../../src/viz/page/facts/elections.ts'
+import { referenceNodes, resetsBefore } from '../../../src/viz/page/facts/entries.ts'
+import { unansweredRequests } from '../../../src/viz/page/facts/messages.ts'
+import {
+  changeUpTo,
+  lastContact,
+  lastCrash,
+} from '../../../src/viz/page/facts/servers.ts'
 import { faultStarts } from '../../../src/viz/page/facts/totals.ts'
 import { applyFilters, NO_FILTERS } from '../../../src/viz/page/filter.ts'
 import { logOf, pageOf } from '../logs.ts'
@@ -51,6 +58,54 @@ test('a vote outlives its voter, and no other grant counts', async () => {
     strays: ['duplicate', 'preVote', 'otherTerm', 'nonMember'].map((kind) => ({ kind })),
   })
 })
+
+test('a restart separates what a server did before from what it does after', async () => {
+  const receive = (id: string, method: string, from: number) => ({
+    event: 'receive',
+    server: 0,
+    rpc: rpc(id, method, 'request', from, 0),
+  })
+  const start = { event: 'start', server: 0, role: 'Follower' }
+  const { timeline } = await pageOf(
+    logOf(
+      start,
+      receive('a', 'AppendEntries', 1),
+      receive('b', 'Put', 100),
+      { event: 'role', server: 0, role: 'Dead' },
+      { event: 'fault', fault: { kind: 'crash', peer: 0 } },
+      start,
+      receive('c', 'Put', 100),
+      { event: 'vote', server: 0, state: { votedFor: 1 } },
+    ),
+  )
+  const lane = timeline.laneOfServer(0)
+  expect(lastCrash(timeline, lane, 7)).toEqual({ aliveRow: 2, row: 4, startRow: 5 })
+  expect(unansweredRequests(timeline, lane)).toEqual([6])
+  expect([2, 7].map((row) => resetsBefore(timeline, row).restart)).toEqual([false, true])
+  expect([1, 2].map((leader) => lastContact(timeline, 7, leader))).toEqual([1, -1])
+  expect(changeUpTo(timeline, 7)).toEqual({ before: 6, after: 7 })
+})
+
+test.each([
+  [[1, 1, 2], 1],
+  [[1, 2, 2], 2],
+])(
+  'a commit outranks the leader only with a majority: terms %j',
+  async (terms, right) => {
+    const { timeline } = await pageOf(
+      logOf(
+        ...terms.map((term, server) => ({
+          event: 'append',
+          server,
+          entries: [{ index: 1, term, command: '' }],
+        })),
+        { event: 'commit', server: 0, state: { commitIndex: 1 } },
+      ),
+    )
+    const nodes = referenceNodes(timeline, 3, 1, 1, timeline.laneOfServer(2))
+    expect(timeline.entry(nodes.get(1) ?? 0).term).toBe(right)
+  },
+)
 
 test('repairs, operator requests and a link to oneself are not faults', async () => {
   const faults = [
@@ -123,6 +178,17 @@ function recordedServer() {
     logger: new NodeLogs(root, () => false).child({}, recorder),
   }
 }
+
+test('a snapshot that replaces a longer log is not taken for a truncation', () => {
+  const { lines, view, recorder, logger } = recordedServer()
+  Object.assign(view, { firstIndex: 3, lastIndex: 2, commitIndex: 2 })
+  logger.info(
+    { event: 'snapshot', state: { lastLogIndex: 2, commitIndex: 2 } },
+    'installs',
+  )
+  recorder.catchUp()
+  expect(lines).toEqual(['installs'])
+})
 
 test('an entry that is overwritten in place is logged once', () => {
   const { lines, log, recorder } = recordedServer()
