@@ -143,11 +143,11 @@ describe('explanations', () => {
     const elected = await explain(findRow('becomes Leader of term 2'))
     // Three votes are enough. The other replies arrive later.
     expect(elected.knew[1]).toMatch(
-      /^It had votes from \d, \d: 3 of 5 servers, counting its own vote\.$/,
+      /^It had votes from servers \d and \d: 3 of 5 servers, counting its own vote\.$/,
     )
     const committed = await explain(findRow('commits up to entry 2'))
     expect(committed.knew[1]).toMatch(
-      /^It believed that \d, \d had entry 2 \(matchIndex\): 3 of 5 servers, counting itself\.$/,
+      /^It believed that servers \d and \d had entry 2 \(matchIndex\): 3 of 5 servers, counting itself\.$/,
     )
   })
 

@@ -118,7 +118,7 @@ test('a leader that removes itself is left out of the quorum, and steps down', a
     { id: 2, isIn: true },
   ])
   expect(commit.knew.at(-1)).toBe(
-    'It believed that 1, 2 had entry 3 (matchIndex): 2 of 2 members, ' +
+    'It believed that servers 1 and 2 had entry 3 (matchIndex): 2 of 2 members, ' +
       'not counting itself (it is not a member).',
   )
   expect((await explanation(9)).rule?.title).toBe('Leaders: step down after removal')

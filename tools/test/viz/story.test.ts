@@ -117,7 +117,7 @@ test('snapshots, membership changes, transfers and retries are told', async () =
     'Server 0 took a snapshot up to entry 2',
     'Server 1 installed the leader’s snapshot, up to entry 2',
     'Server 0 asked server 1 to take over as leader',
-    'Client 100 retried once, and put x "1" ended as done',
+    'Client 100 retried once for lack of a definite reply, and put x "1" ended as done',
     'Client 100 completed get x (stale allowed) → "0"',
   ])
 })

@@ -19,6 +19,7 @@ export function findCause(timeline: Timeline, row: number): number {
   const event = timeline.event[row] ?? EVENT.note
   if (event === EVENT.receive || event === EVENT.drop)
     return timeline.otherEnd[row] ?? NONE
+  if (event === EVENT.submit) return findClientRequest(timeline, row)
   if (TRIGGER_EVENTS.has(event)) return NONE
   if (isReply(timeline, row)) return findRequest(timeline, row)
   // A crash comes from outside, even if it strikes in the middle of a turn.
@@ -82,6 +83,15 @@ function findRequest(timeline: Timeline, row: number): number {
     earlierRow = timeline.previousInLane[earlierRow] ?? NONE
   }
   return NONE
+}
+
+/** A command comes from the client request just before it, or else from the test. */
+function findClientRequest(timeline: Timeline, row: number): number {
+  const previous = timeline.previousInLane[row] ?? NONE
+  const isFromClient =
+    timeline.event[previous] === EVENT.receive &&
+    timeline.laneOfServer(timeline.peer[previous] ?? NONE) === NONE
+  return isFromClient && isSameTurn(timeline, previous, row) ? previous : NONE
 }
 
 /** Finds the event that triggered this row's turn. */

@@ -13,7 +13,7 @@ import { FLAG } from '../shared/page-format.ts'
 import { findCause } from './causes.ts'
 import { electionAt } from './facts/elections.ts'
 import { believedHolders } from './facts/entries.ts'
-import { authorOf, type Quorum, stateBefore } from './facts/servers.ts'
+import { authorOf, firstRowOfStep, type Quorum, stateBefore } from './facts/servers.ts'
 import { faultStarts } from './facts/totals.ts'
 import { laneName, roleName } from './labels.ts'
 import {
@@ -108,9 +108,12 @@ export function explainEvent(
       ? findCause(timeline, row)
       : NONE
   const prior = describePriorState(timeline, arrival === NONE ? row : arrival)
+  const before =
+    firstRowOfStep(timeline, row) < row
+      ? 'Before it persisted this change'
+      : 'Before this'
   const knew = [
-    prior &&
-      `${arrival === NONE ? 'Before this' : 'When the request arrived'}, ${prior}`,
+    prior && `${arrival === NONE ? before : 'When the request arrived'}, ${prior}`,
   ]
   if (arrival !== NONE && request)
     knew.push(...describeRequest(timeline, arrival, request))

@@ -1,4 +1,5 @@
 import { h } from './dom.ts'
+import { voteAt } from './facts/servers.ts'
 import {
   abbreviate,
   formatCount,
@@ -66,7 +67,7 @@ function deposedNotes(timeline: Timeline, row: number): HTMLElement[] {
     const text =
       `${laneName(timeline, lane)} still thinks it is the leader. It was deposed ` +
       `at event ${formatCount(deposed.fromRow + 1)}, when ${successor} won term ${deposed.term}. ` +
-      'By the paper’s rules, a majority now rejects its entries, and it must step ' +
+      'By the paper’s rules, a majority now rejects its requests, and it must step ' +
       'down when it learns of that term (§5.1).'
     return [h('p', { class: 'deposed-note' }, text)]
   })
@@ -117,12 +118,12 @@ function serverTable(
       h(
         'td',
         { class: 'number' },
-        timeline.isPartial && term === 0 ? '–' : String(term),
+        (timeline.isPartial || role === 0) && term === 0 ? '–' : String(term),
       ),
       h(
         'td',
         { class: 'number' },
-        abbreviate(serverLabel(timeline, state.votedFor ?? '–')),
+        abbreviate(serverLabel(timeline, voteAt(timeline, lane, row) ?? '–')),
       ),
     ]
     if (timeline.hasLogs) {

@@ -54,9 +54,8 @@ export function trigger(timeline: Timeline, row: number): number {
   return timeline.event[row] === EVENT.receive ? row : findCause(timeline, row)
 }
 
-/** A server persists a new term or vote before it reports it, so look past that write. */
-export function stateBefore(timeline: Timeline, row: number): ServerSnapshot {
-  const lane = timeline.lane[row] ?? 0
+/** A server persists a new term or vote before it reports it, in the same step. */
+export function firstRowOfStep(timeline: Timeline, row: number): number {
   const previous = timeline.previousInLane[row] ?? NONE
   const isReport =
     timeline.event[row] === EVENT.role || timeline.event[row] === EVENT.vote
@@ -64,7 +63,11 @@ export function stateBefore(timeline: Timeline, row: number): ServerSnapshot {
     isReport &&
     timeline.event[previous] === EVENT.persist &&
     !changesStanding(timeline, row)
-  return timeline.snapshot(lane, (isSaved ? previous : row) - 1)
+  return isSaved ? previous : row
+}
+
+export function stateBefore(timeline: Timeline, row: number): ServerSnapshot {
+  return timeline.snapshot(timeline.lane[row] ?? 0, firstRowOfStep(timeline, row) - 1)
 }
 
 export function voteAt(timeline: Timeline, lane: number, row: number): number | null {

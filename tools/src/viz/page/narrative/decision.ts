@@ -9,6 +9,7 @@ import { countWithNoun } from '../format-numbers.ts'
 import { laneName, serverLabel } from '../labels.ts'
 import { EVENT, NONE, type Timeline } from '../timeline.ts'
 import { logEnd } from './clue.ts'
+import { listIds } from './moments.ts'
 
 type Args = Readonly<Record<string, unknown>>
 
@@ -73,7 +74,7 @@ function describeConsistency(timeline: Timeline, row: number, args: Args): strin
   const { prevLogIndex: index, prevLogTerm: term } = args
   if (typeof index !== 'number' || typeof term !== 'number') return ''
   if (index < timeline.first)
-    return 'The request names no preceding entry, so any log passes the consistency check.'
+    return 'The request starts at the beginning of the log, so any log passes the consistency check.'
   const lane = timeline.lane[row] ?? 0
   const verdicts = {
     match: ', which the server has',
@@ -103,10 +104,8 @@ export function describeQuorum(
 ): string {
   const { state } = timeline.snapshot(timeline.lane[row] ?? 0, row)
   const self = authorOf(timeline, row)
-  const others = counted
-    .filter((id) => id !== self)
-    .map((id) => serverLabel(timeline, id))
-  const names = others.join(', ') || 'nobody else'
+  const others = counted.filter((id) => id !== self)
+  const names = others.length > 0 ? listIds('server', others) : 'nobody else'
   const [claim, own] =
     timeline.event[row] === EVENT.commit
       ? [

@@ -173,5 +173,5 @@ function describeOperations(all: readonly OperationSpan[]): string {
       ? `${name} completed ${what}`
       : `${name} tried ${what}: ${result}`
   const times = all.length > 1 ? '' : ` ${retries === 1 ? 'once' : `${retries} times`}`
-  return `${name} retried${times}, and ${what} ended as ${outcome}`
+  return `${name} retried${times} for lack of a definite reply, and ${what} ended as ${outcome}`
 }
