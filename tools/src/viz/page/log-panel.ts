@@ -213,14 +213,14 @@ function logCells(
     prefix.append(box)
   }
   if (earlier > compacted) prefix.append(gap(compacted + 1, earlier, 'not shown'))
-  const lacksFrom = Math.max(earlier, compacted) + 1
-  if (lacksFrom < from) prefix.append(gap(lacksFrom, from - 1, 'missing'))
   const progress = progressOf(server, leader)
   // A leader sends nothing to a server that it has removed.
   const isMember = leader && (leader.state.members?.includes(server.id) ?? true)
+  const isExpected = isMember && server.role !== 'Unknown' && !server.isCrashed
+  const lacksFrom = Math.max(earlier, compacted) + 1
+  if (isExpected && lacksFrom < from) prefix.append(gap(lacksFrom, from - 1, 'missing'))
   const cells = shown.map((index) => {
     const entry = entries.find((each) => each.index === index)
-    const isMissing = isMember && reference.has(index) && server.role !== 'Unknown'
     if (!entry && index <= server.lastIndex)
       return h('td', {}, gap(index, index, 'not logged'))
     const cell = h(
@@ -228,7 +228,7 @@ function logCells(
       {},
       entry
         ? entryBox(entry, server, reference.get(index) !== entry.node)
-        : isMissing && !server.isCrashed
+        : isExpected && reference.has(index)
           ? h('div', { class: 'entry lacks', title: `entry ${index} is missing` })
           : h('div', { class: 'entry blank' }),
     )

@@ -12,7 +12,7 @@ import {
   lastContact,
   lastCrash,
 } from '../../../src/viz/page/facts/servers.ts'
-import { faultStarts } from '../../../src/viz/page/facts/totals.ts'
+import { committedCount, faultStarts } from '../../../src/viz/page/facts/totals.ts'
 import { applyFilters, NO_FILTERS } from '../../../src/viz/page/filter.ts'
 import { logOf, pageOf } from '../logs.ts'
 
@@ -106,6 +106,16 @@ test.each([
     expect(timeline.entry(nodes.get(1) ?? 0).term).toBe(right)
   },
 )
+
+test('an entry that two leaders commit counts once', async () => {
+  const commits = [2, 3].map((commitIndex, server) => ({
+    event: 'commit',
+    server,
+    role: 'Leader',
+    state: { commitIndex },
+  }))
+  expect(committedCount((await pageOf(logOf(...commits))).timeline)).toBe(3)
+})
 
 test('repairs, operator requests and a link to oneself are not faults', async () => {
   const faults = [

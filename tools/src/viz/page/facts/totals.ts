@@ -2,12 +2,14 @@
 
 import type { Timeline } from '../timeline.ts'
 import { commitChange } from './entries.ts'
+import { ROLE } from './servers.ts'
 
 /** An entry counts once, however many servers learn of it, and however often. */
 export function committedCount(timeline: Timeline): number {
   let highest = timeline.first - 1
   let count = 0
   for (const row of timeline.marks.commit) {
+    if (timeline.role[row] === ROLE.Follower) continue
     const { before, after } = commitChange(timeline, row)
     // A restored cluster skips indexes.
     count += Math.max(0, after - Math.max(highest, before))
