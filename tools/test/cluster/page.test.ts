@@ -179,7 +179,11 @@ pageTest(
     const faults = page.locator('.jump', { hasText: 'fault' })
     const faultCount = async () =>
       Number(/\d+/.exec((await faults.textContent()) ?? '')?.[0])
-    await expect.poll(faultCount, LONG_WAIT).toBeGreaterThanOrEqual(4)
+    await expect.poll(faultCount, LONG_WAIT).toBe(2)
+    await expect
+      .poll(() => page.locator('.states .role-dead').count(), LONG_WAIT)
+      .toBe(0)
+    await page.locator('.toolbar').getByText('More', { exact: true }).click()
     await faults.getByRole('button', { name: 'Previous fault' }).click()
     await expect.poll(() => page.locator('.livebar').textContent()).toContain('Paused')
     expect(await page.locator('.telling h2').textContent()).toContain(

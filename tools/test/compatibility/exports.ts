@@ -28,14 +28,20 @@ export function exportSurface(root: string): Surface {
 
 function toolModules(root: string): Module[] {
   const manifest = JSON.parse(readFileSync(join(root, 'tools/package.json'), 'utf8'))
-  return Object.entries<string>(manifest.exports).flatMap(([key, target]): Module[] => {
-    const [specifier, file] = [join('tools', key), join('tools', target)]
-    if (!key.endsWith('*')) return [[specifier, file]]
-    return listFilesRecursively(join(root, dirname(file)))
-      .filter((path) => path.endsWith('.ts'))
-      .map((path) => path.replace(/\.ts$/, ''))
-      .map((name) => [specifier.replace('*', name), file.replace('*', name)])
-  })
+  return Object.entries<string | null>(manifest.exports).flatMap(
+    ([key, target]): Module[] => {
+      if (target === null) return []
+      const [specifier, file] = [join('tools', key), join('tools', target)]
+      if (!key.endsWith('*')) return [[specifier, file]]
+      return listFilesRecursively(join(root, dirname(file)))
+        .filter((path) => path.endsWith('.ts'))
+        .map((path) => path.replace(/\.ts$/, ''))
+        .filter(
+          (name) => manifest.exports[key.replace('*', `${dirname(name)}/*`)] !== null,
+        )
+        .map((name) => [specifier.replace('*', name), file.replace('*', name)])
+    },
+  )
 }
 
 /** Includes types, and follows `export *`. */

@@ -118,8 +118,9 @@ test('the log of a failure that never repeats ends in it, and shows the user’s
   const run = new MachineRun(subject, 1)
   const violation = await run.run()
   const lines = (await run.log(violation as never)).map(String)
-  expect(lines.slice(-4).map((line) => JSON.parse(line))).toMatchObject([
+  expect(lines.slice(-5).map((line) => JSON.parse(line))).toMatchObject([
     { event: 'apply', command: '{ add: 1 }' },
+    { event: 'send', rpc: { kind: 'reply' } },
     { event: 'check', msg: violation?.message },
     { teardown: true },
     { event: 'test-end', status: 'fail' },

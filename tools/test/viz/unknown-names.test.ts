@@ -101,7 +101,7 @@ describe('an unknown RPC method', () => {
     const { timeline } = await pageOf(log)
     expect([1, 2, 3, 4, 5, 6, 7].map((row) => rowSummary(timeline, row))).toEqual([
       'term 4, last entry 9 of term 3',
-      'term 4, vote denied',
+      'term 4, pre-vote denied',
       'term 4, lastIncludedIndex 7',
       'term 4',
       'term 4, heartbeat',
