@@ -32,7 +32,7 @@ export type Citation =
   | OperationCitation
   | ExceptionCitation
   | StallCitation
-  /** A test of the storage code alone failed, after these steps. It logs no events. */
+  /** A test of the storage code alone failed, after these steps. */
   | { readonly kind: 'file'; readonly steps: string }
 
 /** A client's `nth` operation, counted from 0. */

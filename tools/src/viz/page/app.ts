@@ -198,7 +198,7 @@ export class App {
     else if (this.selected !== NONE) this.table.reveal(this.selected)
   }
 
-  /** In a low window, folds a panel. A chosen event keeps the logs that explain it. */
+  /** In a short window, folds a panel. A chosen event keeps the logs that explain it. */
   private makeRoom(): void {
     if (innerWidth <= MAX_SHEET_WIDTH) return
     const needed = this.layout.top(Math.min(MIN_EVENTS_IN_VIEW, this.layout.count))

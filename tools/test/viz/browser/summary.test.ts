@@ -41,7 +41,7 @@ test('a timeline opens on its story, and Back undoes a jump', async () => {
   await expect.poll(() => selectedRow(page).getAttribute('data-row')).toBe('0')
 })
 
-test('a low window has room for twelve events, and for the selected one’s rule', async () => {
+test('a short window has room for twelve events, and for the selected one’s rule', async () => {
   const viewport = { width: 1280, height: 720 }
   const page = await open(await writeTimelinePage('room', eventfulLog()), { viewport })
   const bottom = (selector: string) =>

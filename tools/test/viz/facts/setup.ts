@@ -1,11 +1,11 @@
-/** Gives each simulated scenario a witness. */
+/** Gives each simulated scenario a test oracle. */
 import { afterEach, beforeEach, vi } from 'vitest'
 import { TestRun } from '../../../src/harness/run.ts'
 import { silentLogger, testLogger } from '../../../src/testlog/logger.ts'
 import { logTestStart } from '../../../src/testlog/test-markers.ts'
-import { Witness } from './witness.ts'
+import { Oracle } from './oracle.ts'
 
-const witnesses: Witness[] = []
+const oracles: Oracle[] = []
 
 beforeEach(() => {
   vi.spyOn(TestRun.prototype, 'start').mockImplementation(function (
@@ -14,17 +14,18 @@ beforeEach(() => {
   ) {
     const { seed, network, replay } = this
     if (network !== 'simulated') return silentLogger
-    const witness = new Witness(true)
-    witnesses.push(witness)
-    const logger = testLogger(witness, 'scenario', clock)
+    const oracle = new Oracle(true)
+    oracles.push(oracle)
+    const logger = testLogger(oracle, 'scenario', clock)
     logTestStart(logger, { part: 'part', seed, network, replay, servers: 0 })
     return logger
   })
 })
 
 afterEach(async () => {
-  for (const witness of witnesses.splice(0)) {
-    await witness.check()
-    console.log('checked', ...witness.seen)
+  for (const oracle of oracles.splice(0)) {
+    await oracle.check()
+    // simulator.test.ts reads this, to be sure that something was checked.
+    console.log('checked', ...oracle.seen)
   }
 })

@@ -13,7 +13,7 @@ import { testLogger } from '../../../src/testlog/logger.ts'
 import { citedRow, type EventCitation } from '../../../src/viz/page/facts/citations.ts'
 import { exhaustiveUnless } from '../../sizes.ts'
 import { findBug } from '../bug-logs.ts'
-import { Witness } from './witness.ts'
+import { Oracle } from './oracle.ts'
 
 /** The bugs that run by default, and a situation that each one must bring about. */
 const SAMPLE: Record<string, string> = {
@@ -50,18 +50,18 @@ function citedLine(citation: Citation): object | null {
 for (const { name } of readGallery().mistakes) {
   test(`the facts of ${name}`, exhaustiveUnless(name in SAMPLE), async () => {
     const { part, found } = await findBug(name)
-    const witness = new Witness(false)
+    const oracle = new Oracle(false)
     const { error } = await runSchedule(part, found.schedule, (clock) =>
-      testLogger(witness, name, clock),
+      testLogger(oracle, name, clock),
     )
-    const timeline = await witness.check()
-    expect(witness.seen).toContain(SAMPLE[name] ?? 'start')
+    const timeline = await oracle.check()
+    expect(oracle.seen).toContain(SAMPLE[name] ?? 'start')
     for (const citation of evidenceOf(error)) {
       const expected = citedLine(citation)
       if (!expected) continue
       const row = citedRow(timeline, citation as EventCitation, timeline.rows - 1) ?? -1
       expect(
-        JSON.parse(`${witness.lines[row] ?? null}`),
+        JSON.parse(`${oracle.lines[row] ?? null}`),
         JSON.stringify(citation),
       ).toMatchObject(expected)
     }

@@ -1,4 +1,4 @@
-/** Runs the parts' scenarios with a witness. */
+/** Runs the parts' scenarios with a test oracle. */
 import { join } from 'node:path'
 import { defineConfig } from 'vitest/config'
 import base from '../../../../vitest.config.ts'

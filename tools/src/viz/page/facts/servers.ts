@@ -25,7 +25,7 @@ export function earlierRows(timeline: Timeline, row: number): Int32Array {
   return rows.subarray(0, floorIndex(rows, row - 1) + 1)
 }
 
-/** Who agreed to a server's decision, out of those whose say counts. */
+/** The voting members, and those that count toward an election or a commit. */
 export interface Quorum {
   readonly members: readonly number[]
   readonly counted: readonly number[]

@@ -25,7 +25,7 @@ type Fact = (timeline: Timeline, row: number, lane: number) => unknown
 /** A crash can only touch the end of a log. */
 const TAIL_LENGTH = 20
 
-export class Witness {
+export class Oracle {
   readonly lines: Buffer[] = []
   /** What was checked, such as "loss crashAfterSync". */
   readonly seen = new Set<string>()
