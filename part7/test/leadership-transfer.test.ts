@@ -1,9 +1,11 @@
 /** The leader's side of a leadership transfer, with stub followers in virtual time. */
+
 import { silentLogger, VirtualClock } from 'tools/simulator'
 import { expect, test } from 'vitest'
 import type { Outcome } from '../src/messages.ts'
 import { ConsensusModule, type Peer } from '../src/raft.ts'
 import { MemoryStorage } from '../src/storage.ts'
+import { TIMING } from './support/rules-setup.ts'
 import { createMembers, noOpStateMachine } from './support/single-server.ts'
 
 const noop = () => {}
@@ -41,6 +43,7 @@ function leaderInTransfer(prepare = (_leader: ConsensusModule) => {}) {
       ),
     clock,
     random: () => 0.5,
+    timing: TIMING,
     logger: silentLogger,
     storage: new MemoryStorage(),
     apply: noop,

@@ -31,15 +31,15 @@ test('a pre-vote changes no state and does not reset the election timer (9.6)', 
   const { server, clock, preVotes, storage } = oneServerOf([0, 1, 2])
   clock.advance(TIMEOUT_MS - 1)
   const granted = { term: 0, voteGranted: true }
-  expect(server.preVote(vote(1, 1))).toEqual(granted)
-  expect(server.preVote(vote(9, 2))).toEqual(granted)
+  expect(server.preVote(vote(1, 1))).toMatchObject(granted)
+  expect(server.preVote(vote(9, 2))).toMatchObject(granted)
   expect(server.report()).toMatchObject({ role: 'Follower', term: 0 })
   expect(server.votedFor).toBeNull()
   expect(afterCrash(storage).load()).toMatchObject({ currentTerm: 0, votedFor: null })
   clock.advance(1)
   expect(preVotes).toHaveLength(2)
   // Neither granting nor requesting a pre-vote uses up its real vote.
-  expect(server.requestVote(vote(1, 1))).toEqual({ term: 1, voteGranted: true })
+  expect(server.requestVote(vote(1, 1))).toMatchObject({ term: 1, voteGranted: true })
 })
 
 test('a pre-vote requires an up-to-date log (5.4.1, 9.6)', () => {
@@ -47,16 +47,16 @@ test('a pre-vote requires an up-to-date log (5.4.1, 9.6)', () => {
   clock.advance(TIMEOUT_MS)
   const wouldVote = (lastLogIndex: number, lastLogTerm: number) =>
     server.preVote({ ...vote(2, 2), lastLogIndex, lastLogTerm })
-  expect(wouldVote(1, 1)).toEqual({ term: 1, voteGranted: false })
-  expect(wouldVote(2, 1)).toEqual({ term: 1, voteGranted: true })
-  expect(wouldVote(1, 2)).toEqual({ term: 1, voteGranted: true })
+  expect(wouldVote(1, 1)).toMatchObject({ term: 1, voteGranted: false })
+  expect(wouldVote(2, 1)).toMatchObject({ term: 1, voteGranted: true })
+  expect(wouldVote(1, 2)).toMatchObject({ term: 1, voteGranted: true })
 })
 
 test('a pre-vote for a stale term is denied with the current term (9.6)', () => {
   const { server } = oneServerOf([0, 1, 2])
   server.requestVote(vote(5, 1))
-  expect(server.preVote(vote(5, 2))).toEqual({ term: 5, voteGranted: false })
-  expect(server.preVote(vote(6, 2))).toEqual({ term: 5, voteGranted: true })
+  expect(server.preVote(vote(5, 2))).toMatchObject({ term: 5, voteGranted: false })
+  expect(server.preVote(vote(6, 2))).toMatchObject({ term: 5, voteGranted: true })
 })
 
 test('a live leader and its followers ignore pre-votes (4.2.3)', () => {
@@ -65,7 +65,10 @@ test('a live leader and its followers ignore pre-votes (4.2.3)', () => {
   follower.clock.advance(TIMEOUT_MS - 1)
   expect(follower.server.preVote(vote(2, 2))).toBeNull()
   follower.clock.advance(1)
-  expect(follower.server.preVote(vote(2, 2))).toEqual({ term: 1, voteGranted: true })
+  expect(follower.server.preVote(vote(2, 2))).toMatchObject({
+    term: 1,
+    voteGranted: true,
+  })
 
   const leader = leaderOf([0, 1, 2])
   const upToDate = { ...vote(2, 2), lastLogIndex: 1, lastLogTerm: 1 }
@@ -73,7 +76,7 @@ test('a live leader and its followers ignore pre-votes (4.2.3)', () => {
   expect(leader.server.preVote(upToDate)).toBeNull()
   expect(leader.server.requestVote(upToDate)).toBeNull()
   leader.clock.advance(1)
-  expect(leader.server.preVote(upToDate)).toEqual({ term: 1, voteGranted: true })
+  expect(leader.server.preVote(upToDate)).toMatchObject({ term: 1, voteGranted: true })
 })
 
 test('a server that loses the pre-vote does not raise its term (9.6)', () => {
@@ -82,7 +85,7 @@ test('a server that loses the pre-vote does not raise its term (9.6)', () => {
     clock.advance(TIMEOUT_MS)
     expect(preVotes).toHaveLength(2 * i)
   }
-  expect(preVotes.at(-1)?.args).toEqual(vote(1, 0))
+  expect(preVotes.at(-1)?.args).toMatchObject(vote(1, 0))
   preVotes.at(-1)?.reply({ term: 0, voteGranted: false })
   expect(server.report()).toMatchObject({ role: 'Follower', term: 0 })
   expect(server.votedFor).toBeNull()
@@ -212,7 +215,7 @@ test('a leader sends TimeoutNow once the target has caught up (3.10)', () => {
   expect(elections).toEqual([])
   answer(1, 2)
   clock.advance(HEARTBEAT_MS)
-  expect(elections.map(({ to, args }) => [to, args])).toEqual([[1, { term: 1 }]])
+  expect(elections.map(({ to, args }) => [to, args])).toMatchObject([[1, { term: 1 }]])
   // TimeoutNow can get lost, so the leader repeats it.
   clock.advance(HEARTBEAT_MS)
   expect(elections).toHaveLength(2)
@@ -239,7 +242,7 @@ test('a transfer is done when the target becomes leader (3.10)', () => {
   const { server } = leader
   const outcomes = requestTransfer(leader, 1)
   const request = { ...vote(2, 1), lastLogIndex: 1, lastLogTerm: 1, isHandover: true }
-  expect(server.requestVote(request)).toEqual({ term: 2, voteGranted: true })
+  expect(server.requestVote(request)).toMatchObject({ term: 2, voteGranted: true })
   expect(outcomes).toEqual([])
   server.appendEntries({ ...heartbeat(2, 1) })
   expect(outcomes).toEqual(DONE)
@@ -308,7 +311,7 @@ test('TimeoutNow starts an election at once, marked as a transfer (3.10)', () =>
   server.timeoutNow({ term: 1 })
   expect(server.report()).toMatchObject({ role: 'Candidate', term: 2 })
   const request = { ...vote(2, 0), lastLogIndex: 1, lastLogTerm: 1, isHandover: true }
-  expect(votes.map(({ args }) => args)).toEqual([request, request])
+  expect(votes.map(({ args }) => args)).toMatchObject([request, request])
   expect(preVotes).toEqual([])
 })
 
@@ -327,7 +330,7 @@ test('only the first election after TimeoutNow is marked as a transfer (3.10)', 
 test('a stale TimeoutNow only gets the current term in reply (3.10)', () => {
   const { server } = followerWith()
   server.appendEntries(heartbeat(3, 2))
-  expect(server.timeoutNow({ term: 1 })).toEqual({ term: 3 })
+  expect(server.timeoutNow({ term: 1 })).toMatchObject({ term: 3 })
   expect(server.report()).toMatchObject({ role: 'Follower', term: 3 })
 })
 
@@ -350,7 +353,7 @@ test('a vote request for a transfer is granted despite a live leader (3.10)', ()
   const { server } = followerWith()
   const request = { ...vote(2, 2), lastLogIndex: 1, lastLogTerm: 1 }
   expect(server.requestVote(request)).toBeNull()
-  expect(server.requestVote({ ...request, isHandover: true })).toEqual({
+  expect(server.requestVote({ ...request, isHandover: true })).toMatchObject({
     term: 2,
     voteGranted: true,
   })

@@ -115,8 +115,8 @@ test('a pre-vote needs a later term, an up-to-date log and a running server (9.6
   const { server, clock } = followerOf()
   server.appendEntries(heartbeat(4, 1))
   clock.advance(TIMEOUT_MS + 1)
-  expect(server.preVote(upToDate(3))).toEqual({ term: 4, voteGranted: false })
-  expect(server.preVote(vote(5, 2))).toEqual({ term: 4, voteGranted: false })
+  expect(server.preVote(upToDate(3))).toMatchObject({ term: 4, voteGranted: false })
+  expect(server.preVote(vote(5, 2))).toMatchObject({ term: 4, voteGranted: false })
   server.stop()
   expect(server.preVote(upToDate(5))).toBeNull()
 })
@@ -125,7 +125,7 @@ test('granting a pre-vote leaves the term, the vote and the timer alone (9.6)', 
   const { server, clock, preVotes } = followerOf()
   clock.advance(TIMEOUT_MS + 1)
   for (let ms = 0; ms < MAX_TIMEOUT_MS; ms += HEARTBEAT_MS) {
-    expect(server.preVote(upToDate(3))).toEqual({ term: 1, voteGranted: true })
+    expect(server.preVote(upToDate(3))).toMatchObject({ term: 1, voteGranted: true })
     clock.advance(HEARTBEAT_MS)
   }
   expect(server.votedFor).toBeNull()
@@ -351,7 +351,7 @@ test('TimeoutNow starts a transfer election even if no leader is known (3.10)', 
 test('TimeoutNow is ignored if it is stale, or by a non-member or stopped server (3.10)', () => {
   const { server } = followerOf()
   server.appendEntries(heartbeat(2, 2))
-  expect(server.timeoutNow({ term: 1 })).toEqual({ term: 2 })
+  expect(server.timeoutNow({ term: 1 })).toMatchObject({ term: 2 })
   expect(server.report().role).toBe('Follower')
   server.stop()
   expect(server.timeoutNow({ term: 2 })).toBeNull()

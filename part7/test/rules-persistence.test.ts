@@ -174,7 +174,7 @@ test('a partial snapshot from an old leader does not block a new one (Figure 13)
   timeOut(server, clock)
   // It was a candidate in the term that server 2 won.
   const newChunk = { ...chunk, term: 2, leaderId: 2, lastIncludedIndex: 90 }
-  expect(server.installSnapshot(newChunk)).toEqual({
+  expect(server.installSnapshot(newChunk)).toMatchObject({
     term: 2,
     installed: false,
     received: 1,

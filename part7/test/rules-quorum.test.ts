@@ -1,10 +1,12 @@
 /** What a leader decides from which followers respond, and how recently. */
+
 import { silentLogger, VirtualClock } from 'tools/simulator'
 import { expect, test } from 'vitest'
 import type { Change } from '../src/changes.ts'
 import type { Outcome, Peer } from '../src/messages.ts'
 import { ConsensusModule } from '../src/raft.ts'
 import { MemoryStorage } from '../src/storage.ts'
+import { TIMING } from './support/rules-setup.ts'
 import { createMembers, noOpStateMachine } from './support/single-server.ts'
 
 /** Server 0 leads term 1. Followers accept requests until they crash or are wiped. */
@@ -35,6 +37,7 @@ function createCluster(size: number, roundTripMs = () => 2) {
     connect: (others) => others.map(({ id }) => createFollower(id)),
     clock,
     random: () => 0,
+    timing: TIMING,
     logger: silentLogger,
     storage: new MemoryStorage(),
     apply() {},

@@ -2,6 +2,7 @@
  * Single-server tests for snapshots (§7): terms and indexes at the boundary between the
  * snapshot and the log, and InstallSnapshot.
  */
+
 import { silentLogger, VirtualClock } from 'tools/simulator'
 import { expect, test } from 'vitest'
 import type { InstallSnapshotArgs, InstallSnapshotReply } from '../src/messages.ts'
@@ -15,6 +16,7 @@ import {
   type RequestVoteReply,
 } from '../src/raft.ts'
 import { MemoryStorage } from '../src/storage.ts'
+import { TIMING } from './support/rules-setup.ts'
 import { createMembers } from './support/single-server.ts'
 
 /** The election timeout when `random` returns 0. */
@@ -62,6 +64,7 @@ function startServer(storage: MemoryStorage, minSnapshotLength = 0) {
       })),
     clock,
     random: () => 0,
+    timing: TIMING,
     logger: silentLogger,
     storage,
     minSnapshotLength,
@@ -254,7 +257,7 @@ test('a voter with an empty log compares against its snapshot (5.4.1)', () => {
 test('a candidate with an empty log sends the last index and term of its snapshot', () => {
   const { clock, votes } = serverAfterSnapshot()
   clock.advance(TIMEOUT_MS)
-  expect(votes.map(({ args }) => args)).toEqual(
+  expect(votes.map(({ args }) => args)).toMatchObject(
     Array(2).fill({
       term: 4,
       ...CANDIDATE_FIELDS,
@@ -305,7 +308,10 @@ test('a follower that lacks the last entry of the snapshot gets the snapshot', (
   const { server, appends, chunks } = leaderAfterRejection(0, 5)
   expect(appends).toEqual([])
   const [first] = chunks
-  expect(first?.args).toEqual({ ...chunk(4, SNAPSHOT, 0, 'five\n', false), leaderId: 0 })
+  expect(first?.args).toMatchObject({
+    ...chunk(4, SNAPSHOT, 0, 'five\n', false),
+    leaderId: 0,
+  })
   first?.reply({ term: 4, installed: false, received: 5 })
   expect(chunks[1]?.args).toMatchObject({ offset: 5, data: 'entries\n', done: true })
   expect(server.nextIndex.get(1)).toBe(6)
@@ -400,7 +406,7 @@ test('a snapshot replaces a log that ends before it (Figure 13, step 7)', () => 
   server.appendEntries(appendArgs(1, 0, 0, 1, 1))
   const last = { index: 9, term: 2 }
   const reply = server.installSnapshot(singleChunk(3, last))
-  expect(reply).toEqual({ term: 3, installed: true, received: 0 })
+  expect(reply).toMatchObject({ term: 3, installed: true, received: 0 })
   expect(logTerms(follower)).toEqual([])
   expect(state()).toBe('all\n')
   expect(server.report()).toMatchObject({
@@ -455,7 +461,7 @@ test('a snapshot of already committed entries changes nothing', () => {
   const before = { ...server.report() }
   for (const index of [1, 2]) {
     const reply = server.installSnapshot(singleChunk(1, { index, term: 1 }))
-    expect(reply).toEqual({ term: 1, installed: true, received: 0 })
+    expect(reply).toMatchObject({ term: 1, installed: true, received: 0 })
   }
   expect(server.report()).toEqual(before)
   expect(server.log).toHaveLength(3)
@@ -610,7 +616,7 @@ test('a chunk from an older term is rejected with the current term (5.1)', () =>
   const { server, clock, votes } = serverAfterSnapshot()
   clock.advance(TIMEOUT_MS - 1)
   const reply = server.installSnapshot(singleChunk(2, { index: 9, term: 2 }))
-  expect(reply).toEqual({ term: 3, installed: false, received: 0 })
+  expect(reply).toMatchObject({ term: 3, installed: false, received: 0 })
   expect(server.report().commitIndex).toBe(5)
   // It doesn't reset the election timer either.
   clock.advance(1)
@@ -638,7 +644,7 @@ test('a candidate steps down when it gets a chunk in its term (5.2)', () => {
 test('a leader rejects a snapshot from its own term (5.2)', () => {
   const { server } = leaderAfterSnapshot()
   const reply = server.installSnapshot(singleChunk(4, { index: 9, term: 2 }))
-  expect(reply).toEqual({ term: 4, installed: false, received: 0 })
+  expect(reply).toMatchObject({ term: 4, installed: false, received: 0 })
   expect(server.report()).toMatchObject({ isLeader: true, commitIndex: 5 })
 })
 

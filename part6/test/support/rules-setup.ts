@@ -79,13 +79,16 @@ export function startServer(
     peers,
     clock,
     random: () => 0,
-    // So narrow that it doesn't matter how random numbers map to timeouts.
-    timing: { electionTimeout: [TIMEOUT_MS, TIMEOUT_MS + 1] },
     logger: silentLogger,
     onChange: (report) => changes.push(report),
     storage,
     stateMachine: noOpStateMachine,
     ...options,
+    timing: {
+      ...TIMING,
+      // So narrow that it doesn't matter how random numbers map to timeouts.
+      ...(options.timing ?? { electionTimeout: [TIMEOUT_MS, TIMEOUT_MS + 1] }),
+    },
     apply: (entry) => {
       applied.push(entry)
       for (const listener of onApply) listener(entry)
@@ -174,6 +177,11 @@ export const TICK_MS = 25
 /** No server has timed out yet this long after a reset. */
 export const ALMOST_TIMEOUT_MS = TIMEOUT_MS - TICK_MS - 1
 export const HEARTBEAT_MS = 50
+/** These tests count milliseconds, so they don't inherit the defaults in raft.ts. */
+export const TIMING = {
+  electionTimeout: [TIMEOUT_MS, 2 * TIMEOUT_MS],
+  heartbeatInterval: HEARTBEAT_MS,
+} as const
 
 /** Advances the clock to the server's next election. @returns how long that took. */
 export function timeOut(

@@ -43,6 +43,7 @@ export class SingleServer {
       peers: [],
       clock: this.clock,
       random: () => 0.5,
+      timing: { electionTimeout: [150, 300], heartbeatInterval: 50 },
       logger: silentLogger,
       storage: this.storage,
       apply: (entry) => this.service.apply(entry),

@@ -1,4 +1,5 @@
 /** Shared setup for the single-server tests of membership and leadership. */
+
 import { silentLogger, VirtualClock } from 'tools/simulator'
 import { expect } from 'vitest'
 import type { Change } from '../../src/changes.ts'
@@ -22,6 +23,7 @@ import {
   type RequestVoteReply,
 } from '../../src/raft.ts'
 import { MemoryStorage } from '../../src/storage.ts'
+import { TIMING } from './rules-setup.ts'
 import { noOpStateMachine } from './single-server.ts'
 
 /** The election timeout when `random` returns 0. */
@@ -81,6 +83,7 @@ export function oneServerOf(
     apply: () => {},
     stateMachine: noOpStateMachine,
     ...options,
+    timing: { ...TIMING, ...options.timing },
   })
   server.start()
 

@@ -90,6 +90,7 @@ export function startServer(
     storage,
     stateMachine: noOpStateMachine,
     ...options,
+    timing: { ...TIMING, ...options.timing },
     apply: (entry) => {
       applied.push(entry)
       for (const listener of onApply) listener(entry)
@@ -186,6 +187,11 @@ export const TICK_MS = 25
 /** No server has timed out yet this long after a reset. */
 export const ALMOST_TIMEOUT_MS = TIMEOUT_MS - TICK_MS - 1
 export const HEARTBEAT_MS = 50
+/** These tests count milliseconds, so they don't inherit the defaults in raft.ts. */
+export const TIMING = {
+  electionTimeout: [TIMEOUT_MS, 2 * TIMEOUT_MS],
+  heartbeatInterval: HEARTBEAT_MS,
+} as const
 
 /** Advances the clock to the server's next election. @returns how long that took. */
 export function timeOut(

@@ -50,6 +50,7 @@ export class SingleServer {
       connect: () => [],
       clock: this.clock,
       random: () => 0.5,
+      timing: { electionTimeout: [150, 300], heartbeatInterval: 50 },
       logger: silentLogger,
       storage: this.storage,
       apply: (entry) => this.service.apply(entry),
