@@ -8,8 +8,43 @@ import {
   HEARTBEAT_MS,
   heartbeat,
   startLeader,
+  startServer,
   timeOut,
 } from './support/rules-setup.ts'
+
+/** Elects server 0 in term 1 and again in term 3. Server 2 hasn't replied to anything. */
+function electTwice() {
+  const { server, clock, votes, appends } = startServer(3)
+  timeOut(server, clock)
+  votes[0]?.reply({ term: 1, voteGranted: true })
+  clock.advance(0)
+  server.appendEntries(heartbeat(2, 1))
+  timeOut(server, clock)
+  votes.find(({ args }) => args.term === 3)?.reply({ term: 3, voteGranted: true })
+  clock.advance(0)
+  expect(server.report()).toMatchObject({ role: 'Leader', term: 3 })
+  return { server, lateVote: votes[1], lateAppend: appends.find(({ to }) => to === 2) }
+}
+
+test('a late RequestVote reply does not depose a valid leader (5.1)', () => {
+  const { server, lateVote } = electTwice()
+  expect(lateVote?.args.term).toBe(1)
+  for (const term of [1, 2, 3]) lateVote?.reply({ term, voteGranted: false })
+  expect(server.report(), 'after the late reply').toMatchObject({
+    role: 'Leader',
+    term: 3,
+  })
+})
+
+test('a late AppendEntries reply does not depose a valid leader (5.1)', () => {
+  const { server, lateAppend } = electTwice()
+  expect(lateAppend?.args.term).toBe(1)
+  for (const term of [1, 2, 3]) lateAppend?.reply({ term, success: false })
+  expect(server.report(), 'after the late reply').toMatchObject({
+    role: 'Leader',
+    term: 3,
+  })
+})
 
 /** A long term, so that its heartbeat rounds outnumber those of the next one. */
 function leadForAWhile({ clock, appends }: Cluster): void {
@@ -36,6 +71,7 @@ function expectNoReadAfter(cluster: Cluster, deliverLateReply: () => void): void
   })
   clock.advance(0)
   deliverLateReply()
+  expect(server.report().role, 'after the late reply').toBe('Leader')
   clock.advance(HEARTBEAT_MS)
   expect(isServed, 'the read was served without a quorum').toBe(false)
   for (let round = 0; round < 3; round += 1) {
