@@ -2,9 +2,11 @@
  * Sums up .ci/run: where the time went, what needed a retry, and on the last line the total.
  * Usage: total.ts DIRECTORY FAILED_STEPS [--full]
  */
+
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { printLine } from '../../tools/src/cli/print.ts'
+import { LACKS_HISTORY } from '../../tools/test/history.ts'
 import type { FileResult } from './reporter.ts'
 
 const SLOWEST_FILE_COUNT = 20
@@ -41,7 +43,9 @@ const passed = tests.filter(({ state }) => state === 'passed')
 const failed = tests.filter(({ state }) => state === 'failed')
 const ran = new Set([...passed, ...failed].map(({ name }) => name))
 const expected = tests.filter(
-  ({ tags }) => flag === '--full' || !tags.includes('exhaustive'),
+  ({ tags }) =>
+    (flag === '--full' || !tags.includes('exhaustive')) &&
+    !(LACKS_HISTORY && tags.includes('history')),
 )
 const skipped = [...new Set(expected.map(({ name }) => name))].filter((n) => !ran.has(n))
 for (const name of skipped) printLine(`Skipped: ${name}`)

@@ -3,7 +3,7 @@ import { colorize, printLine } from '../cli/print.ts'
 import { shortName } from '../exercise/plan.ts'
 import { RELEASES } from '../exercise/released-versions.ts'
 import { sortByRelevance } from '../exercise/test-order.ts'
-import { sharedCommit, upstreamCommit } from '../parts/edited.ts'
+import { lastTutorialCommit, sharedCommit, upstreamCommit } from '../parts/edited.ts'
 import { basePartName } from '../parts/find.ts'
 import { type Edits, findEdits } from './edits.ts'
 import { type Baseline, type Fix, findFixes } from './find-fix.ts'
@@ -63,7 +63,7 @@ async function printFix(
   const baselines = findBaselines(root, part, runner)
   if (baselines.length === 0) {
     const reason = sharedCommit(root, ['HEAD'])
-      ? `git has no other version of any method in ${part}/src`
+      ? `every method in ${part}/src is as you got it`
       : 'that takes a git history to compare your code with'
     printLine(`\nNo method is named, because ${reason}.`)
     return null
@@ -80,7 +80,7 @@ async function printFix(
     return fix && !rival ? { symbols: fix.symbols, rules } : null
   } catch (error) {
     if (!(error instanceof CancelledError && runner.isOutOfTime)) throw error
-    const received = upstreamCommit(root) ?? sharedCommit(root, RELEASES) ?? 'HEAD'
+    const received = lastTutorialCommit(root, part, RELEASES) ?? 'HEAD'
     const commit = received.slice(0, SHORT_COMMIT_LENGTH)
     printLine(
       `The search ran out of time. To see your edits: git diff ${commit} ${part}`,
@@ -96,7 +96,7 @@ function findBaselines(
   runner: TrialRunner,
 ): CommitBaseline[] {
   const head = sharedCommit(root, ['HEAD'])
-  const commits = [head, upstreamCommit(root), sharedCommit(root, RELEASES)]
+  const commits = [head, upstreamCommit(root), lastTutorialCommit(root, part, RELEASES)]
   return [...new Set(commits)].flatMap((commit) => {
     if (commit === null) return []
     const edits = findEdits(root, part, commit)

@@ -11,10 +11,10 @@ export function fixTestImports(root: string, folder: string): void {
     const file = join(folder, testPath)
     const text = readFileSync(file, 'utf8')
     const oldPrefix = '../'.repeat(testPath.split('/').length)
-    const relativePath = relative(realpathSync(dirname(file)), root).replaceAll(
-      '\\',
-      '/',
-    )
+    const relativePath = relative(
+      realpathSync(dirname(file)),
+      realpathSync(root),
+    ).replaceAll('\\', '/')
     const updated = text.replaceAll(`'${oldPrefix}`, `'${relativePath}/`)
     if (updated !== text) writeFileSync(file, updated)
   }

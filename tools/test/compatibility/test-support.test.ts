@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag history
 /** A reader's own tests may import a part's test support by its released paths and names. */
 import { execFileSync } from 'node:child_process'
 import { basename } from 'node:path'
