@@ -1,4 +1,4 @@
-/** JavaScript's classic pitfalls. They pass the type checker, and fail somewhere else. */
+/** Classic pitfalls, mostly JavaScript's. They pass the type checker, and fail somewhere else. */
 import type { Node } from 'oxc-parser'
 import type { Diagnosis } from './diagnosis.ts'
 import { fieldsAt, isInInitializer, nameOf, type Visit, walk } from './syntax-tree.ts'
@@ -118,7 +118,26 @@ const positionAsCondition: Check = (visit, visits) => {
   }
 }
 
+const changedTiming: Check = ({ node }, visits) => {
+  if (node.type !== 'VariableDeclarator' || nameOf(node.id) !== 'DEFAULT_TIMING')
+    return null
+  const numbers = visits.flatMap(({ node: inner }) =>
+    inner.type === 'Literal' && node.start < inner.start && inner.end < node.end
+      ? [Number(inner.value)]
+      : [],
+  )
+  if (numbers.sort((a, b) => a - b).join() === '50,150,300') return null
+  return {
+    problem:
+      'changes DEFAULT_TIMING, which the cluster scenarios and the explorer rely on',
+    fix:
+      'They allow small changes, but a big one can fail correct code. To rule that out,\n' +
+      'restore electionTimeout: [150, 300] and heartbeatInterval: 50.',
+  }
+}
+
 const CHECKS = [
+  changedTiming,
   unboundMethod,
   defaultSort,
   noEffect,
