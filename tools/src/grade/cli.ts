@@ -1,5 +1,7 @@
 /** `npm run grade`: scores an exercise and explains its first failure. */
+
 import { join, resolve } from 'node:path'
+import { Option } from 'commander'
 import { writeFileAtomic } from '../cli/atomic-write.ts'
 import { assertPathSupported } from '../cli/checkout-path.ts'
 import { createProgram, integerOption } from '../cli/command.ts'
@@ -10,7 +12,7 @@ import { ROOT } from '../cli/root.ts'
 import { writableFolder } from '../cli/writable.ts'
 import { FileWatcher } from '../dotest/file-watcher.ts'
 import { linkPackages } from '../parts/packages.ts'
-import { resolveExercise } from './exercise.ts'
+import { resolveExercise, resolveMarkedPart } from './exercise.ts'
 import { type Grade, grade } from './grade.ts'
 import { printNextSteps } from './next-steps.ts'
 import { formatJUnit, printCounterexample, printGrade } from './report.ts'
@@ -19,6 +21,7 @@ import { SubmissionRunner } from './submission-runner.ts'
 
 interface Options {
   readonly seeds: number
+  readonly class?: string
   readonly json: boolean
   readonly junit?: string
   readonly watch: boolean
@@ -39,24 +42,28 @@ Runs the part's own tests stage by stage, each scenario with ten seeds, and then
 many random fault schedules. Grading stops at the first failure. Time is virtual and the
 seeds are fixed, so the same code always gets the same grade.
 
+With --class, it runs every test on each student's own code, and prints a mark from 0 to
+100 for each. Their code runs with your rights; see "Marking a class" in docs/exercises.md.
+
 Examples:
   npm run grade -- exercises/part1                      show progress and the first failure
   npm run grade -- exercises/part1 --watch              grade again on every save
   npm run grade -- exercises/part1 --open               open the failure's timeline
   npm run grade -- exercises/part1 --seeds 10000        try more fault schedules
   npm run grade -- exercises/part1 --json --junit grade.xml
+  npm run -s grade -- part2 --class submissions > marks.csv
 
 Exit codes:
-  0  every stage passes
+  0  every stage passes, or --class printed its marks
   1  a stage fails
-  2  unknown exercise or option`
+  2  unknown exercise, directory or option`
 
 process.exitCode = await runMain(main)
 
 async function main(): Promise<number> {
   const command = createProgram('npm run grade --')
     .description('Grades an exercise and explains the first failure.')
-    .argument('<exercise>', 'exercises/part1, …')
+    .argument('<exercise>', 'exercises/part1, …; with --class, a part')
     .option(
       '--seeds <n>',
       'number of random fault schedules to try',
@@ -67,10 +74,23 @@ async function main(): Promise<number> {
     .option('--junit <file>', 'write a JUnit XML report for CI')
     .option('--watch', 'grade again whenever a file is saved', false)
     .option('--open', "open the failure's timeline in the browser", false)
+    .addOption(
+      new Option(
+        '--class <dir>',
+        "mark each subdirectory as one student's work, and print CSV",
+      ).conflicts(['json', 'junit', 'watch', 'open']),
+    )
     .addHelpText('after', HELP)
     .parse()
   const options = command.opts<Options>()
   assertPathSupported('Vite', ROOT)
+  if (options.class !== undefined) {
+    const part = resolveMarkedPart(command.args[0] ?? '')
+    const { formatSheet, markClass } = await import('./mark-sheet.ts')
+    const settings = { part, seeds: options.seeds, scenarioSeeds: SCENARIO_SEEDS }
+    printLine(formatSheet(await markClass(options.class, settings)))
+    return 0
+  }
   const name = resolveExercise(command.args[0] ?? '')
   if (!options.watch) return (await gradeOnce(name, options)).percent === 100 ? 0 : 1
   if (options.json) throw new UsageError('--watch cannot be combined with --json')

@@ -39,7 +39,7 @@ export async function diagnoseSubmission(
 }
 
 /** The chapters' experiments edit the part, whose methods stand in for the student's. */
-function warnIfSolutionIsEdited(part: string): string[] {
+export function warnIfSolutionIsEdited(part: string): string[] {
   const { status } = spawnSync('git', ['diff', '--quiet', '--', `${part}/src`], {
     cwd: ROOT,
   })

@@ -4,19 +4,26 @@ import { defineInvariant } from '../testlog/invariants.ts'
 import type { GradeFailure } from './failure.ts'
 import type { Grade, GradeStep } from './grade.ts'
 
+const UNCHECKED_NOTE = `A test fails when that code runs beside our versions of the later methods. It may have a bug,
+or ours may not fit the fields that you added. The grader checks it once you've finished those methods.`
+const PERCENT_NOTE = ' (progress through the stages, not a mark)'
+
 /** Prints the result of each stage, the first failure and the score. */
 export function printGrade(grade: Grade): void {
   const { exercise, steps, percent, failure, diagnoses = [] } = grade
   const width = Math.max(...steps.map(({ title }) => title.length))
-  for (const [i, { title, state, extent }] of steps.entries()) {
+  for (const [i, { title, state, extent, unchecked }] of steps.entries()) {
     const stepNumber = `${i + 1}`.padStart(2)
     const suffix = extent === '' ? '' : `  ${' '.repeat(width - title.length)}${extent}`
     printLine(`${statusLabel(state)}  ${stepNumber}  ${title}${colorize('dim', suffix)}`)
+    if (unchecked)
+      printLine(colorize('yellow', `          not checked yet: ${unchecked.join(', ')}`))
   }
+  if (steps.some(({ unchecked }) => unchecked)) printLine(`\n${UNCHECKED_NOTE}`)
   for (const paragraph of diagnoses) printLine(`\n${paragraph}`)
   if (failure) printFailure(failure)
   printLine(
-    `\n${colorize('bold', `${exercise}: ${percent}%`)}${percent === 100 ? ', all stages pass' : ''}`,
+    `\n${colorize('bold', `${exercise}: ${percent}%`)}${percent === 100 ? ', all stages pass' : PERCENT_NOTE}`,
   )
 }
 

@@ -1,8 +1,10 @@
-/** Runs in the test thread, and records the current test in case it never finishes. */
-import { writeFileSync } from 'node:fs'
+/** Runs in the test thread, and records each test in case it never finishes. */
+
+import { appendFileSync } from 'node:fs'
 import { beforeEach } from 'vitest'
 import { clearRunaway } from '../diagnose/runaway.ts'
 import { guardTests } from '../diagnose/test-setup.ts'
+import { randomStreams } from '../simulator/random.ts'
 import { console } from './silent-console.ts'
 
 globalThis.console = console
@@ -10,5 +12,7 @@ guardTests()
 
 beforeEach(({ task }) => {
   clearRunaway()
-  writeFileSync(process.env.RAFT_GRADE_AT ?? '', task.fullTestName)
+  // Calling it is a bug, but that bug should fail the same tests every time.
+  Math.random = randomStreams(1)()
+  appendFileSync(process.env.RAFT_GRADE_AT ?? '', `${task.fullTestName}\n`)
 })

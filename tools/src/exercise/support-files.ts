@@ -1,0 +1,88 @@
+/** Everything in an exercise besides `src`: its tests, configuration and README. */
+import { cpSync, existsSync, readFileSync, realpathSync, writeFileSync } from 'node:fs'
+import { join, relative } from 'node:path'
+import { fixTestImports } from '../parts/copy.ts'
+import { linkPackages } from '../parts/packages.ts'
+import { type ExercisePlan, parseSymbol, readPlan, shortName } from './plan.ts'
+
+/** The solution, and files that an exercise doesn't need. */
+const EXCLUDED_PATH =
+  /^(src|node_modules|dist|timelines|exercise\.json|test\/(.*\/)?readme\.test\.ts)$/
+
+/** Overwrites nothing. @param folder has `src`, but no `test` yet. */
+export function addSupportFiles(root: string, part: string, folder: string): void {
+  const source = join(root, part)
+  const generated = {
+    'package.json': packageJsonFor(source, root, folder),
+    'tsconfig.json': tsconfigFor(root, folder),
+    'README.md': readmeFor(part, displayPath(root, folder), readPlan(root, part)),
+  }
+  for (const [name, text] of Object.entries(generated)) {
+    if (!existsSync(join(folder, name))) writeFileSync(join(folder, name), text)
+  }
+  cpSync(source, folder, {
+    recursive: true,
+    force: false,
+    filter: (file) => !EXCLUDED_PATH.test(relative(source, file).replaceAll('\\', '/')),
+  })
+  fixTestImports(root, folder)
+  linkPackages(root, folder)
+}
+
+/** Gives the folder a unique package name, so that editors treat it separately. */
+function packageJsonFor(source: string, root: string, folder: string): string {
+  const fields = JSON.parse(readFileSync(join(source, 'package.json'), 'utf8'))
+  // The part's scripts only work from the part's own folder.
+  const { changes: _, scripts: __, ...others } = fields
+  const name = displayPath(root, folder).replaceAll('/', '-')
+  return `${JSON.stringify({ ...others, name }, null, 2)}\n`
+}
+
+/** Allows unused names, since the code that will use them isn't written yet. */
+function tsconfigFor(root: string, folder: string): string {
+  const toRoot = relative(realpathSync(folder), realpathSync(root))
+  const config = {
+    extends: join(toRoot, 'tsconfig.json').replaceAll('\\', '/'),
+    compilerOptions: { noUnusedLocals: false, noUnusedParameters: false },
+    include: ['src', 'test'],
+    exclude: ['node_modules'],
+  }
+  return `${JSON.stringify(config, null, 2)}\n`
+}
+
+function readmeFor(part: string, name: string, plan: ExercisePlan): string {
+  const stages = plan.stages.flatMap(({ title, write, read, chapter }, i) => [
+    `${i + 1}. **${title}** (${read}; docs/${part}.md, “${chapter}”)`,
+    ...(write.length === 0
+      ? ['   - nothing new to write: your existing code must pass']
+      : write.map(({ symbol, sections }) => {
+          return `   - \`${shortName(symbol)}\` in ${parseSymbol(symbol).file} (${sections})`
+        })),
+  ])
+  return `# ${part}, written by you
+
+${plan.teaches}
+
+To debug your code, call \`this.trace('debug', 'a message')\` in \`ConsensusModule\`. \`./dotest.sh\` prints your message along with the other events.
+
+The methods for you to write throw \`not yet\`, and their doc comments say what they must do. Work through the stages in order:
+
+${stages.join('\n')}
+
+The grader adds two final stages that inject random faults. The chapter contains the solution, so the grader points you to a spoiler-free copy.
+
+| Command (from the repository root) | What it does |
+|---|---|
+| \`npm run grade -- ${name}\` | shows which stages pass, and explains the first failure |
+| \`npm run grade -- ${name} --watch\` | grades again on every save |
+| \`./dotest.sh ${name} 'NAME'\` | runs one test, prints the servers’ events, and writes a timeline |
+| \`npm run exercise -- ${part} --give METHOD\` | fills in one method from the solution |
+| \`npm run explore -- ${name}\` | searches for a fault schedule that breaks your code |
+| \`npm run diff -- ${part} ${name}\` | compares your code with the solution |
+`
+}
+
+export function displayPath(root: string, folder: string): string {
+  const name = relative(root, folder).replaceAll('\\', '/')
+  return name.startsWith('..') ? folder : name
+}
