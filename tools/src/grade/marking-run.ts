@@ -124,7 +124,9 @@ export class MarkingRun {
   private async send(request: RunnerRequest): Promise<RunnerResponse | RunnerStopped> {
     if (!this.runner && request.kind !== 'load' && !(await this.load())) return CRASH
     this.runner ??= new SubmissionRunner()
-    const reply = await this.runner.send(request).catch(() => CRASH)
+    const reply = await this.runner
+      .send(request)
+      .catch(({ cause }): RunnerStopped => ({ ...CRASH, ...cause }))
     if (reply.kind === 'stopped' || reply.kind === 'unloadable') this.close()
     return reply
   }

@@ -6,7 +6,7 @@ import type { Grade, GradeStep } from './grade.ts'
 
 const UNCHECKED_NOTE = `A test fails when that code runs beside our versions of the later methods. It may have a bug,
 or ours may not fit the fields that you added. The grader checks it once you've finished those methods.`
-const PERCENT_NOTE = ' (progress through the stages, not a mark)'
+const PERCENT_NOTE = 'The percentage is your progress through the stages, not a mark.'
 
 /** Prints the result of each stage, the first failure and the score. */
 export function printGrade(grade: Grade): void {
@@ -22,9 +22,9 @@ export function printGrade(grade: Grade): void {
   if (steps.some(({ unchecked }) => unchecked)) printLine(`\n${UNCHECKED_NOTE}`)
   for (const paragraph of diagnoses) printLine(`\n${paragraph}`)
   if (failure) printFailure(failure)
-  printLine(
-    `\n${colorize('bold', `${exercise}: ${percent}%`)}${percent === 100 ? ', all stages pass' : PERCENT_NOTE}`,
-  )
+  const score = colorize('bold', `${exercise}: ${percent}%`)
+  if (percent === 100) printLine(`\n${score}, all stages pass`)
+  else printLine(`\n${colorize('dim', PERCENT_NOTE)}\n${score}`)
 }
 
 /** Prints the counterexample, or says that none was found. */
