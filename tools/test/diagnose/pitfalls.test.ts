@@ -40,6 +40,16 @@ test.each([
   expect(pitfallsInMethod(code)).toEqual([])
 })
 
+test.each([
+  [50, 0],
+  [140, 1],
+])('a default heartbeat of %i ms gets %i warnings', (ms, count) => {
+  const timing = `{ heartbeatInterval: ${ms}, electionTimeout: [150, 300] }`
+  expect(pitfallsIn(`const DEFAULT_TIMING = ${timing}`, 'src/raft.ts')).toHaveLength(
+    count,
+  )
+})
+
 test.each(listParts(ROOT))('%s has none', { tags: 'slow' }, (part) => {
   const sources = [...simulatedSources(join(ROOT, part))]
   expect(sources.flatMap(([file, text]) => pitfallsIn(text, file))).toEqual([])

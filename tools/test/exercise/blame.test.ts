@@ -98,8 +98,10 @@ test('a design that doesn’t fit our code for its stubs is no bug', SLOW, async
   const laterStages = readPlan(ROOT, 'part1').stages.slice(2)
   const stubs = laterStages.flatMap(({ write }) => write)
   writeFileSync(file, stubOutBodies(readFileSync(file, 'utf8'), RAFT_FILE, stubs))
-  const { failure } = await gradeFolder(folder, 300)
+  const { failure, steps } = await gradeFolder(folder, 300)
   expect(failure?.why).toMatch(/^isStill is not written yet/)
+  expect(steps[0]).toMatchObject({ state: 'holds', unchecked: ['resetElectionTimer'] })
+  expect(steps[1]?.unchecked).toBeUndefined()
   expect(failure?.run).toBeUndefined()
 })
 
@@ -150,6 +152,16 @@ for (const [part, expression] of [
       /^onAppendReply\b.*: .*set matchIndex .* never from nextIndex/,
     )
   })
+
+test('a late reply that deposes a leader fails its method’s stage', SLOW, async () => {
+  const folder = solutionWith('part1', [
+    quote('part1', '(reply) => this.observeTerm(reply.term)'),
+    "({ term }) => term > args.term && this.role !== 'Dead' && this.becomeFollower(term)",
+  ])
+  const { failure } = await gradeFolder(folder)
+  expect(failure?.why).toMatch(/^sendAppendEntries: step down only if/)
+  expect(failure?.details).toContain('later stage (4), but it fails stage 3')
+})
 
 /** Backtracks practically forever, with no loop to guard. */
 const HANGING_REGEX = "/(a+)+$/.test('a'.repeat(60) + '!')"

@@ -53,6 +53,20 @@ test('a crash gets no hint about the subject of the test', () => {
   expect(hintFor('part1', ['appendEntries'], name, { error })?.description).toBeNull()
 })
 
+test.each([
+  ['AssertionError', 'once a snapshot has emptied the log', 'The compacted log'],
+  ['TypeError', 'Cannot read properties of undefined', 'The compacted log'],
+  ['AssertionError', 'expected undefined to be defined', 'The election restriction'],
+])(
+  'in a compaction test, %s: %s leads to “%s”',
+  { tags: 'slow' },
+  (name, message, chapter) => {
+    const testName = 'compaction does not change who gets a vote (7)'
+    const hint = hintFor('part7', ['isUpToDate'], testName, { error: { name, message } })
+    expect(hint?.read?.chapter).toBe(chapter)
+  },
+)
+
 test('of several suspects, the one with a hint leads, and the rest are listed', () => {
   const suspects = ['startElection', 'onVoteReply']
   expect(hintFor('part1', suspects, 'a duplicated vote counts once')).toMatchObject({
