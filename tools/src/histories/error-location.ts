@@ -1,12 +1,23 @@
 import { z } from 'zod'
 import { HistoryError } from './events.ts'
 
+/** An error in a line that was held back until the file's format was known. */
+export class EarlierLineError extends HistoryError {
+  readonly line: number
+
+  constructor(line: number, cause: Error) {
+    super(describeError(cause))
+    this.line = line
+  }
+}
+
 /** Runs `read`, and adds the file and line to any error. */
 export function atLine<T>(file: string, line: number, read: () => T): T {
   try {
     return read()
   } catch (error) {
-    throw withLocation(error, `${file}:${line}`)
+    const at = error instanceof EarlierLineError ? error.line : line
+    throw withLocation(error, `${file}:${at}`)
   }
 }
 

@@ -17,7 +17,7 @@ export const LOG_EVENT =
 
 /** A line with part of an operation, which was probably truncated. */
 export const LOG_FRAGMENT =
-  /jepsen\.util(?: -|:)? *\d+\s|\s:(?:invoke|ok|fail|info)\s+:|^\d+\s+:\w/
+  /jepsen\.util(?: -|:)? *\d+\s|(?<!:type)\s:(?:invoke|ok|fail|info)\s+:|^\d+\s+:\w/
 
 export class JepsenLogSource implements HistorySource {
   readonly left: SkippedLines

@@ -61,7 +61,8 @@ export async function readHistory(
     if (!(error instanceof UsageError)) throw error
     throw new HistoryError(`${file}: ${error.message}`)
   }
-  const normalized = normalize(file, source.finish(), { model, initial, poll })
+  const events = atLine(file, lineNumber, () => source.finish())
+  const normalized = normalize(file, events, { model, initial, poll })
   return { ...normalized, left: source.left }
 }
 

@@ -10,6 +10,7 @@ import { checkLinearizability } from '../../src/histories/check.ts'
 import { parseEdn, parseFlatMap } from '../../src/histories/edn-values.ts'
 import { readHistory } from '../../src/histories/read.ts'
 import { testAtSizes } from '../sizes.ts'
+import { verdictOf } from './verdict.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'histories '))
 afterAll(() => rmSync(folder, { recursive: true }))
@@ -42,6 +43,17 @@ const edn = ([process, type, f, value]: Row, index: number) =>
 const toColumns = ([process, type, f, value, error]: Row) =>
   [process, `:${type}`, `:${f}`, value, ...(error ? [error] : [])].join('\t')
 
+/** Jepsen prints these first. Several lines resemble events. */
+const SETTINGS = [
+  '{:name "sample"',
+  ' :first {:type :invoke :f :read}',
+  ' :generator (sample.Mix',
+  '  [{:f #{:nemesis},',
+  '    :gen nil}',
+  '   {:type :invoke, :f :write, :value 9, :process 0}',
+  '   {"f": 1}])}',
+]
+
 /** A serializer for each format. */
 const FORMATS: Record<string, (rows: readonly Row[]) => string> = {
   'one EDN map per line': (rows) => rows.map(edn).join('\n'),
@@ -50,6 +62,7 @@ const FORMATS: Record<string, (rows: readonly Row[]) => string> = {
   'a single-line EDN vector': (rows) => `[${rows.map(edn).join(' ')}]`,
   'a multi-line EDN vector': (rows) =>
     `; of a run\n[\n${rows.map(edn).join(',\n\n').replaceAll(', :f', ',\n  :f')}\n]\n`,
+  'EDN after another map': (rows) => ['{:time 60}', ...rows.map(edn)].join('\n'),
   'an EDN list': (rows) => `(${rows.map(edn).join('\n ')})\n`,
   'history.txt': (rows) => rows.map(toColumns).join('\r\n'),
   'an old jepsen.log': (rows) =>
@@ -57,6 +70,7 @@ const FORMATS: Record<string, (rows: readonly Row[]) => string> = {
   'a current jepsen.log': (rows) =>
     [
       '2024-05-01 10:00:00,000{GMT}\tINFO\t[main] jepsen.core: Running test',
+      ...SETTINGS,
       ...rows.map(
         (row, i) =>
           `2024-05-01 10:00:00,${100 + i}{GMT}\tINFO\t[jepsen worker ${row[0]}] ` +
@@ -163,6 +177,19 @@ test('lines without an operation are counted', async () => {
   const log = `INFO  jepsen.core - begins\n${FORMATS['an old jepsen.log']?.(WRITE_AND_READ)}\nat x.y\n`
   const { left } = await checkText(log)
   expect(left).toEqual({ count: 2, first: 1, missing: null })
+})
+
+test('settings of any shape never change a log’s verdict', () => {
+  const log = STALE_READ.map(toColumns)
+  const property = fc.property(fc.shuffledSubarray(SETTINGS), (settings) => {
+    expect(verdictOf([...settings, ...log].join('\n'))).toBe('not linearizable')
+  })
+  fc.assert(property, seeded(50))
+})
+
+test('an error before the first completion names its own line', async () => {
+  const lines = WRITE_AND_READ.map(edn)
+  await expect(checkText(lines.with(1, '[7]').join('\n'))).rejects.toThrow('history:2: ')
 })
 
 test('a number that JavaScript would round is rejected', async () => {
