@@ -12,6 +12,7 @@ import {
   summarizeFiles,
 } from './cluster-logs.ts'
 import { logInput, newTempDir } from './logs.ts'
+import { analyzeLogs } from './saved-logs.ts'
 
 const textOf = (lines: readonly Line[], format: (line: Line) => string) =>
   `${lines.map(format).join('\n')}\n`
@@ -114,4 +115,46 @@ test('a restart right after the election is not taken for a step-down', async ()
   ]
   const [page] = await summarize(lines, asZap)
   expect(page?.terms.at(-1)?.cause).toContain("the log doesn't show")
+})
+
+/** Consul 1.7's JSON is indented, and shows no address. Server 1 wins. */
+const CONSUL_JSON = [
+  [1, 'initial configuration'],
+  [1, 'serf: EventMemberJoin: s1 10.0.0.1'],
+  [2, 'initial configuration'],
+  [2, 'serf: EventMemberJoin: s2 10.0.0.2'],
+  [1, 'entering candidate state', 2],
+  [1, 'entering leader state'],
+  [2, 'entering follower state'],
+].map(([id, message, term], second) => {
+  const time = `2025-06-01T12:00:0${second}.000Z`
+  const fields = {
+    '@message': message,
+    '@module': 'agent.server.raft',
+    '@timestamp': time,
+    term,
+  }
+  return {
+    id,
+    prefix: `${time} s${id} consul[7]: `,
+    text: `    ${JSON.stringify(fields)}\n`,
+  }
+})
+
+test('a leader without an address is never mistaken for another server', async () => {
+  const inSyslog = CONSUL_JSON.map(({ prefix, text }) => prefix + text).join('')
+  expect((await analyzeLogs({ inSyslog })).verdict.leaders).toEqual(['2 s1'])
+  const byServer = CONSUL_JSON.toSorted((a, b) => Number(a.id) - Number(b.id))
+  for (const lines of [CONSUL_JSON, byServer]) {
+    const { verdict, notes } = await analyzeLogs({
+      log: lines.map(({ text }) => text).join(''),
+    })
+    expect(verdict.leaders).toEqual([])
+    expect(notes).toContain("pass each server's own log")
+  }
+})
+
+test('a Kubernetes lease is no election of etcd', async () => {
+  const log = 'pod_11111111-2222-3333-4444-555555555555 became leader\n'
+  await expect(analyzeLogs({ log })).rejects.toThrow('no lines of a known log format')
 })

@@ -51,6 +51,8 @@ const RPC_TARGET_PATTERN =
   /(?:\{Voter \S+ |(?:target|peer)=(?!")|heartbeat to (?=\S+: ))([^\s}]+?)(?:\}|:? |$)/
 const NO_LEADER = /\bleader(?:-address)?=(?:"")?(?: |$)/
 const MAX_WIN_TO_LEADER_MS = 100
+/** If time steps back further than this, another server's file was appended. */
+const MAX_INTERLEAVING_MS = 1000
 const ORIGIN_RULES: readonly (readonly [RegExp, Facts['startsFrom']])[] = [
   [/^(?:found peers\.json|raft recovery initiated)/i, 'recovery'],
   [/^(?:security barrier not initialized|attempting to join possible raft)/i, 'nothing'],
@@ -160,6 +162,9 @@ class HashicorpParser implements StreamParser {
   #hasAssumedServer = false
   /** In a shared stream: the latest "election won", which doesn't say who won. */
   #anonymousWin: { readonly term: number; readonly time: number } | undefined
+  /** The server that last named itself, unless it has shut down or its log has ended. */
+  #runningName: string | undefined
+  #lastTime = -Infinity
 
   constructor({ isShared }: FormatOptions) {
     this.#names = new HashicorpNames(isShared)
@@ -175,6 +180,7 @@ class HashicorpParser implements StreamParser {
     Object.assign(facts, parseTimestamp(header?.[1] ?? fields?.['@timestamp']))
     const { address } = this.#names
     this.#names.read(msg, text, facts)
+    if (fields) this.#detectSecondServer(facts)
     if (facts.server === address) this.#hasAssumedServer = false
     this.needsSecondPass ||= this.#hasAssumedServer && this.#names.isShared
     if (!ANY_RULE.test(msg) && !facts.peers) return facts as LogRecord
@@ -190,6 +196,7 @@ class HashicorpParser implements StreamParser {
       this.#readTerm(msg, rule, facts)
       this.#hasAssumedServer ||= facts.server === undefined && facts.event !== 'start'
     }
+    if (facts.clue?.kind === 'shutdown') this.#runningName = undefined
     if (rule) this.#followsStart = rule.facts.event === 'start'
     if (!isAnonymous) this.#readPeer(msg, facts)
     return facts as LogRecord
@@ -204,6 +211,17 @@ class HashicorpParser implements StreamParser {
       this.#hasAnonymousRole &&
         "several servers share this log, and its changes of role don't say whose they are; pass each server's own log",
     ].filter((note) => note !== false)
+  }
+
+  /** JSON lines may have no addresses, so only the names show that a stream is shared. */
+  #detectSecondServer({ time = this.#lastTime, serverName }: Facts): void {
+    if (time < this.#lastTime - MAX_INTERLEAVING_MS) this.#runningName = undefined
+    this.#lastTime = time
+    if (serverName === undefined || this.#names.isShared) return
+    this.#runningName ??= serverName
+    if (serverName === this.#runningName) return
+    this.#names.isShared = true
+    this.needsSecondPass = true
   }
 
   #readAnonymous(msg: string, { facts: { role } }: Rule, facts: Facts): void {

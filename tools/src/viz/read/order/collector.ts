@@ -73,7 +73,12 @@ export class LogCollector {
     }
     const builder = createSegmentBuilder(originOf(main), main.format)
     const order = new OrderMonitor()
-    for (const line of reparse(main, restored.lines)) {
+    const onShared = (notes: string[]) => {
+      // Otherwise the first pass has said so already.
+      if (main.needsSecondPass) return
+      this.notes.push(...notes.map((note) => `${describeOrigin(main)}: ${note}`))
+    }
+    for (const line of reparse(main, restored.lines, onShared)) {
       order.add(line)
       builder.add(line)
     }
@@ -163,7 +168,11 @@ function describeRepeats({ repeats }: Restored): string {
 }
 
 /** The lines keep their times, which may have come from a wrapper. */
-function reparse(log: ServerLog, lines: readonly ParsedLine[]): ParsedLine[] {
+function reparse(
+  log: ServerLog,
+  lines: readonly ParsedLine[],
+  onShared?: (notes: string[]) => void,
+): ParsedLine[] {
   const lineParser = new LineParser(log.format, log.options)
   const result = lines.map(({ record, bytes, number }) => {
     const { time, timeResolutionMs = 0, file }: MergedRecord = record
@@ -175,5 +184,6 @@ function reparse(log: ServerLog, lines: readonly ParsedLine[]): ParsedLine[] {
     return { record: file === undefined ? timed : { ...timed, file }, bytes, number }
   })
   if (!lineParser.parser.needsSecondPass) return result
+  onShared?.(lineParser.parser.notes?.() ?? [])
   return reparse({ ...log, options: { ...log.options, isShared: true } }, lines)
 }

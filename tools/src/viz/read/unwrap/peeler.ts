@@ -24,7 +24,7 @@ const PREFIXES = WRAPPERS.filter((wrapper) => 'pattern' in wrapper)
 const ENVELOPE_FIELD = new RegExp(
   `"(?:${ENVELOPES.map(({ field }) => field).join('|')})" ?:`,
 )
-const JSON_LOG = /^\{.*?"@?(?:ts|time|timestamp|level|msg|message)" ?:/
+const JSON_LOG = /^ *\{.*?"@?(?:ts|time|timestamp|level|msg|message)" ?:/
 /** A test log proves nothing, since any text may stand in front of it. */
 const TEST_LOG = /"(?:test|Action)": ?"/
 
@@ -113,7 +113,8 @@ function withName(outer: LineSource, inner: LineSource | undefined): LineSource 
 
 function isLogLine({ text, channel }: Peeled): boolean {
   if (channel !== undefined || startsWithMessage(text)) return true
-  if (text.startsWith('{')) return JSON_LOG.test(text) && !TEST_LOG.test(text)
+  // Consul 1.7 indents its lines.
+  if (/^ *\{/.test(text)) return JSON_LOG.test(text) && !TEST_LOG.test(text)
   return (
     (hasLoggerHeader(text) ||
       /^(?:time|ts|level)=|^[IWE]\d{4} |^==> |^\[\d{4}/.test(text)) &&
