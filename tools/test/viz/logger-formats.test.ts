@@ -251,6 +251,8 @@ describe('text logs', () => {
   test('finds the time and writer in every layout, and marks the rest as prose', () => {
     const times = fc.constantFrom(
       ['001770 LEAD', 177],
+      ['1770 LEAD', 177],
+      ['  1770 [LEAD]', 177],
       ['[177ms]', 177],
       ['2025/03/01 10:00:00', TIME],
       ['[raft] 2025/03/01 10:00:00.250000 raft.go:88:', TIME + 250],
@@ -288,6 +290,10 @@ describe('text logs', () => {
     ['term 4: got a vote from S0 and became the leader!', 'Leader', 4],
     ['1 rejected, 2 granted; is elected leader (T4)', 'Leader', 4],
     ['got enough votes to become leader in term 4', 'Leader', 4],
+    ['T4: become new leader', 'Leader', 4],
+    ['has 2 votes in term [4] and is leader now', 'Leader', 4],
+    ['T4, turning Leader commitIndex=0', 'Leader', 4],
+    ['wins the leadership at term 4', 'Leader', 4],
     ['at term 4 wins the election', 'Leader', 4],
     ['Server 2 becomes leader in term 4', 'Leader', 4],
     ['timed out, Follower -> Candidate, T3 -> T4', 'Candidate', 4],
@@ -317,6 +323,9 @@ describe('text logs', () => {
     'in T4, now leader (S1)',
     'in T4, now leader: S1',
     '-> Leader, AppendEntries reply in T4',
+    'in T4, S1 is leader now',
+    'who is the leader now in T4',
+    'did not win the leadership in T4',
     'redirects the client to leader',
     'T4, turning to leader S1 for help',
   ])('“%s” is no election', (msg) => {

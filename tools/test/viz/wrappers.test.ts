@@ -232,7 +232,10 @@ test('text that only looks like a wrapper is kept', async () => {
   const log = [1, 2]
     .map((id) => `Jun  1 12:00:0${id} node${id} raft[7]: became leader in term ${id}\n`)
     .join('')
-  expect((await analyzeLogs({ log })).notes).toBe(`log: ${PROSE_NOTE}`)
+  expect((await analyzeLogs({ log })).notes.split('\n')).toEqual([
+    `log: ${PROSE_NOTE}`,
+    expect.stringContaining('log:1: Jun  1 12:00:01 node1'),
+  ])
 })
 
 test('--pattern sees the wrapper that it describes', async () => {

@@ -63,7 +63,13 @@ export class Analyzer {
     // A stopped server can still log while its successor runs.
     if (event.role === 'Dead') return
     const term = event.term ?? server.term
-    if (term !== undefined) this.addElectionFacts(server, term, line)
+    // The reader has already given a guessed leader the best term there is.
+    const isVague =
+      this.source === 'cluster' &&
+      event.isProse &&
+      event.role === 'Leader' &&
+      event.term === undefined
+    if (term !== undefined && !isVague) this.addElectionFacts(server, term, line)
     server.term = term
     server.role = event.role ?? server.role
     if (event.isProse) return

@@ -1,9 +1,11 @@
 import { groupBy } from '../group-by.ts'
+import { LeaderMentions } from './leader-mentions.ts'
 import type { ClusterRecord, ParsedLine } from './record-buffer.ts'
 import { type Segment, Track } from './track.ts'
 
 /** More than this suggests that a request ID was mistaken for the server. */
 const MAX_SERVERS = 64
+const MAX_STARTUP_LINES = 1000
 
 /** Splits a stream by test, by program, by cluster and by server. */
 export class SegmentBuilder {
@@ -14,6 +16,9 @@ export class SegmentBuilder {
   private current: Track | undefined
   private test: string | undefined
   private hasResult = false
+  /** Lines after a result, which the next test's servers may have printed. */
+  private readonly startupLines: ParsedLine[] = []
+  private readonly leaders = new LeaderMentions()
 
   constructor(stream: Omit<Segment, 'tracks'>) {
     this.stream = stream
@@ -21,11 +26,38 @@ export class SegmentBuilder {
   }
 
   add(line: ParsedLine): void {
-    const { record } = line
-    if (record.event === 'test-start') {
-      this.endTest()
-      this.test = record.test ?? this.stream.test
+    const { startupLines } = this
+    const { event, test } = line.record
+    const isStartup =
+      line.record.isStartup ?? (event === 'other' && startupLines.length > 0)
+    if (event === 'test-start') {
+      // The 6.5840 tester starts its servers before it prints its banner.
+      if (!isStartup) this.flushStartup()
+      if (!isStartup || this.hasResult || this.test !== undefined) this.endTest()
+      this.test = test ?? this.stream.test
     }
+    if (this.hasResult && isStartup && startupLines.length < MAX_STARTUP_LINES) {
+      startupLines.push(line)
+      return
+    }
+    if (startupLines.length > 0) this.flushStartup()
+    this.addToTest(line)
+  }
+
+  finish(): Segment[] {
+    this.flushStartup()
+    this.endTest()
+    const { hasLeader, likeliest: leaderMention } = this.leaders
+    return this.segments.map((segment) => ({ ...segment, hasLeader, leaderMention }))
+  }
+
+  private flushStartup(): void {
+    for (const line of this.startupLines.splice(0)) this.addToTest(line)
+  }
+
+  private addToTest(line: ParsedLine): void {
+    const { record } = line
+    if (this.stream.isGeneric && this.stream.logFormat) this.leaders.add(line)
     if (record.event === 'test-end') {
       // A second result, for a test that never announced its start.
       if (this.hasResult && (record.test ?? this.test) !== this.test) {
@@ -38,11 +70,6 @@ export class SegmentBuilder {
     this.current = this.trackFor(record)
     this.current.add(line)
     if (record.event === 'test-end') this.current.lines.compress()
-  }
-
-  finish(): Segment[] {
-    this.endTest()
-    return this.segments
   }
 
   private trackFor({ server, event, program }: ClusterRecord): Track {

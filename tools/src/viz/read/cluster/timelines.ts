@@ -4,6 +4,7 @@ import type { RunRegistry } from '../runs.ts'
 import { replaceAddresses } from './addresses.ts'
 import { EventConverter } from './events.ts'
 import { groupSegments } from './group.ts'
+import { missedLeaderNotes } from './leader-mentions.ts'
 import { mergeSegments } from './merge.ts'
 import { identifyServers, ServerNumbers, timelineName } from './names.ts'
 import { TEST_LOG } from './native-events.ts'
@@ -24,6 +25,7 @@ export async function addTimelines(
   replaceAddresses(segments)
   const notes = identifyServers(segments)
   const groups = groupSegments(segments, notes).flatMap(splitRecreated)
+  notes.push(...missedLeaderNotes(groups))
   const clusters = groups.filter(([first]) => first?.test === undefined)
   const programIn = (group: readonly Segment[]) => group.map(programOf).find(Boolean)
   const programs = new Set(clusters.map(programIn))
@@ -67,7 +69,8 @@ async function addTimeline(
     let event = converter.convert(line, time)
     if (event.event === 'test-end') {
       // One server's pass must not hide another's failure.
-      if (endEvent?.status === 'fail') event = { ...endEvent, time, msg: event.msg }
+      if (endEvent?.status === 'fail' && !record.isReason)
+        event = { ...endEvent, time, msg: event.msg }
       endEvent = event
     }
     run.add(event, bytes, { file, line: number })

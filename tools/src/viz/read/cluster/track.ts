@@ -154,6 +154,9 @@ export interface Segment {
   readonly isGeneric: boolean
   readonly test: string | undefined
   readonly tracks: readonly Track[]
+  /** In a generic format: whether the stream shows a leader, or else a line that may. */
+  readonly hasLeader?: boolean
+  readonly leaderMention?: string | undefined
 }
 
 export const tracksOf = (segments: readonly Segment[]): Track[] =>

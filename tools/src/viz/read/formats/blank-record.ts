@@ -29,6 +29,8 @@ export function blankRecord(): AllFields<LogRecord> {
     rpc: undefined,
     test: undefined,
     status: undefined,
+    isReason: undefined,
+    isStartup: undefined,
     isTermInferred: undefined,
     isIndexInferred: undefined,
     isProse: undefined,

@@ -43,6 +43,10 @@ export interface LogRecord extends RaftFacts<string> {
   readonly test?: string
   /** On `test-end`. */
   readonly status?: 'pass' | 'fail' | 'skip'
+  /** On a further `test-end`, whose message says why the test failed. */
+  readonly isReason?: boolean
+  /** On the 6.5840 tester's banner, and on lines that its servers may print before it. */
+  readonly isStartup?: boolean
 }
 
 export interface FormatOptions {

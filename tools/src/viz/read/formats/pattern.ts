@@ -2,8 +2,8 @@
 import { RE2JS } from 're2js'
 import { UsageError } from '../../../cli/exit.ts'
 import { FIELDS, type FieldValues, resolveFieldName } from './field-names.ts'
-import type { FormatOptions, LogFormat, LogRecord } from './format.ts'
-import { guessEvent, PROSE_NOTE } from './prose.ts'
+import type { FormatOptions, LogFormat } from './format.ts'
+import { PROSE_NOTE, ProseReader } from './prose.ts'
 import { StructuredReader } from './structured.ts'
 import { TestFraming } from './test-framing.ts'
 import { toRecord } from './values.ts'
@@ -48,20 +48,6 @@ function patternExtractor(options: FormatOptions): Extractor {
   return extract
 }
 
-function proseRecord(
-  { time, server, msg, term, currentTerm, role }: FieldValues,
-  line: string,
-): LogRecord {
-  const guess = guessEvent(msg ?? line, server)
-  return toRecord({
-    ...guess,
-    ...time,
-    server,
-    term: currentTerm ?? term ?? guess.term,
-    role: role ?? guess.role,
-  })
-}
-
 export const pattern: LogFormat = {
   name: '--pattern',
   isRequested: () => true,
@@ -70,11 +56,13 @@ export const pattern: LogFormat = {
   createParser(options) {
     const extract = patternExtractor(options)
     const framing = new TestFraming()
+    let prose = new ProseReader()
     const reader = new StructuredReader()
     const notes = new Set<string>()
     return {
       parse(line) {
         const frame = framing.parse(line)
+        if (frame?.event === 'test-start') prose = new ProseReader()
         if (frame) return frame
         const values = extract(line)
         if (!values) return { event: 'other', msg: line }
@@ -83,7 +71,14 @@ export const pattern: LogFormat = {
         const hasState = values.role && (values.term ?? values.currentTerm) !== undefined
         if (hasState || values.event) return reader.read(values, line)
         notes.add(PROSE_NOTE)
-        return proseRecord(values, line)
+        const {
+          time,
+          server,
+          msg = line,
+          role,
+          currentTerm: term = values.term,
+        } = values
+        return toRecord(prose.read(msg, { ...time, server, term, role }))
       },
       notes: () => [...notes, ...reader.notes()],
     }

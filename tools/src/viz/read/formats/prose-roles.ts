@@ -6,7 +6,7 @@ import { announcedRole, extractWords, isNegated } from './event-words.ts'
 const ROLE_WORD = /leader|candidate|follower|election|step/i
 /** "(S2)" after a role says who has it, so that parenthesis ends no clause. */
 const CLAUSE_BREAK =
-  /[,;!]|\. |\((?!(?:s|n|node|server|peer) ?\d)| (?:and|so|-+) | (?=(?:\w+|old |new )term\b)/i
+  /[,;!]|\. |(?<=leader)(?=\s\s|\s?[-=*]{3,}(?![-=]*>)| \w+ ?=)|\((?!(?:s|n|node|server|peer) ?\d)| (?:and|so|-+) | (?=(?:\w+|old |new )term\b)/i
 /** Only these verbs are unambiguous after other words: not "now leader" or "am leader". */
 const VERB =
   /\b(?:bec[ao]m|convert|transition|switch|promot|revert|turn)\w*|\b(?:won|wins)\b|(?<=\b(?:is|was|been|got) )elected|(?:follower|candidate|leader) to/g
@@ -21,13 +21,21 @@ const SUBJECT =
 const AIM = /^(?!.*\b(?:enough|majority|quorum)\b).*\bto $/
 /** "--> Leader" is a new role, unless a message is being sent there. */
 const ARROW = /^[-=]+> ?(?!.*(?:append|heartbeat|repl|request|forward|redirect))/i
+/** Wordings that are too loose for a log that gets checked. */
+const NEW_LEADER = /(?<=(?:bec[ao]m\w+|elected(?: as)?) (?:an? |the )?)new (?=leader)/i
+const IS_LEADER =
+  /\bis (?:now )?(?:the )?(?:new )?leader(?: now\b|(?=!))|\b(?:wins?|won) (?:the |for )?leader(?:ship)?\b/i
 
 /** @param self the writer's number, which it may repeat as the subject of a sentence. */
 export function roleInProse(msg: string, self?: string): Role | undefined {
   if (!ROLE_WORD.test(msg)) return undefined
   const atStart = announcedRole({ msg })
   if (atStart) return atStart
-  for (const clause of msg.replace(ARROW, 'became ').split(CLAUSE_BREAK)) {
+  const reworded = msg
+    .replace(ARROW, 'became ')
+    .replace(NEW_LEADER, '')
+    .replace(IS_LEADER, 'became leader')
+  for (const clause of reworded.split(CLAUSE_BREAK)) {
     const words = extractWords({ msg: clause })
     const role = announcedRole({ msg: clause }) ?? roleAfterWords(words, self)
     if (role || CONDITION.test(words)) return role
