@@ -91,6 +91,8 @@ for (const part of readdirSync(ROOT).filter((name) => /^part\d+$/.test(name))) {
     timeout: 1_800_000,
   }, async () => {
     const files = readdirSync(join(ROOT, part, 'test'))
+      // Its data center gives the simulator no view of the servers to compare with.
+      .filter((file) => file !== 'operator-mistakes.test.ts')
       .map((file) => `${part}/test/${file}`)
       .filter(
         (file) =>
