@@ -29,9 +29,9 @@ const MAX_HELD_LINES = 100_000
 /** Lines that resemble the start of a JSON or EDN history. */
 interface Candidate {
   readonly reader: HistorySource
-  readonly indent: number
   readonly lines: [text: string, lineNumber: number][]
   hasEvent: boolean
+  openBraces: number
 }
 
 export class AutoDetectSource implements HistorySource {
@@ -60,17 +60,18 @@ export class AutoDetectSource implements HistorySource {
     const isOpening = text.length < MAX_OPENING_LENGTH && /^[[({\s]*$/.test(text)
     this.openingBrackets = isOpening ? text : ''
     const reader = this.readerFor(text)
-    if (!reader && LOG_EVENT.test(line)) {
+    const { candidate } = this
+    const isInMap = (candidate?.openBraces ?? 0) > 0
+    // Settings may be cut short, but a log's tabs still tell its events from a map's values.
+    if (!reader && LOG_EVENT.test(line) && (!isInMap || /\w\t:/.test(line))) {
       this.reader = new JepsenLogSource(Object.assign(this.left, this.leftInLog))
       this.reader.take(line, lineNumber)
       return
     }
     skipLine(this.leftInLog, lineNumber, LOG_FRAGMENT.test(line))
-    const { candidate } = this
-    const indent = line.search(/\S/)
-    if (reader && (!candidate || (!candidate.hasEvent && indent <= candidate.indent))) {
+    if (reader && !isInMap && !candidate?.hasEvent) {
       for (const [, number] of candidate?.lines ?? []) skipLine(this.left, number, false)
-      this.candidate = { reader, indent, lines: [], hasEvent: false }
+      this.candidate = { reader, lines: [], hasEvent: false, openBraces: 0 }
       this.hold(text, lineNumber)
     } else if (candidate) this.hold(line, lineNumber)
     else if (!isOpening) {
@@ -86,6 +87,7 @@ export class AutoDetectSource implements HistorySource {
     candidate.hasEvent ||= EVENT_FIELD.test(text)
     const count = candidate.lines.push([text, lineNumber])
     if (COMPLETION.test(text) || count === MAX_HELD_LINES) this.accept(candidate)
+    else candidate.openBraces += text.split('{').length - text.split('}').length
   }
 
   private accept({ reader, lines }: Candidate): void {

@@ -187,6 +187,15 @@ test('settings of any shape never change a log’s verdict', () => {
   fc.assert(property, seeded(50))
 })
 
+test.each(['{:key 1}', '[0 1 :ok :a :b]'])(
+  'the first event may have %s on a line',
+  (value) => {
+    const write = (type: string) =>
+      `{:value\n${value}\n:type :${type} :f :write :process 0}`
+    expect(verdictOf(`${write('invoke')}\n${write('ok')}`)).toBe('linearizable')
+  },
+)
+
 test('an error before the first completion names its own line', async () => {
   const lines = WRITE_AND_READ.map(edn)
   await expect(checkText(lines.with(1, '[7]').join('\n'))).rejects.toThrow('history:2: ')

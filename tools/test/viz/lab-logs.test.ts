@@ -44,6 +44,8 @@ test.each([
     ['S1 is in T3', 'S2 is in T3', WINS, 'S2 became leader'],
     ['3 1', '3 2'],
   ],
+  [['S1 voted for 1 in T3', 'S1 became candidate', WINS], ['3 1']],
+  [['S1 T3 now leader id=2'], []],
   [['S1 voted for 2 in T3', 'S1 became candidate', WINS], []],
   [['S1 is in T3', PASSED, BANNER, WINS], []],
   [['S1 takes the leader’s crown in T3'], []],

@@ -64,12 +64,12 @@ export class Analyzer {
     if (event.role === 'Dead') return
     const term = event.term ?? server.term
     // The reader has already given a guessed leader the best term there is.
-    const isVague =
+    const isTermUnknown =
       this.source === 'cluster' &&
       event.isProse &&
       event.role === 'Leader' &&
       event.term === undefined
-    if (term !== undefined && !isVague) this.addElectionFacts(server, term, line)
+    if (term !== undefined && !isTermUnknown) this.addElectionFacts(server, term, line)
     server.term = term
     server.role = event.role ?? server.role
     if (event.isProse) return

@@ -6,7 +6,7 @@ import { announcedRole, extractWords, isNegated } from './event-words.ts'
 const ROLE_WORD = /leader|candidate|follower|election|step/i
 /** "(S2)" after a role says who has it, so that parenthesis ends no clause. */
 const CLAUSE_BREAK =
-  /[,;!]|\. |(?<=leader)(?=\s\s|\s?[-=*]{3,}(?![-=]*>)| \w+ ?=)|\((?!(?:s|n|node|server|peer) ?\d)| (?:and|so|-+) | (?=(?:\w+|old |new )term\b)/i
+  /[,;!]|\. |(?<=(?:bec[ao]me|becomes|becoming|turning) leader)(?=\s\s|\s?[-=*]{3,}(?![-=]*>)| \w+ ?=)|\((?!(?:s|n|node|server|peer) ?\d)| (?:and|so|-+) | (?=(?:\w+|old |new )term\b)/i
 /** Only these verbs are unambiguous after other words: not "now leader" or "am leader". */
 const VERB =
   /\b(?:bec[ao]m|convert|transition|switch|promot|revert|turn)\w*|\b(?:won|wins)\b|(?<=\b(?:is|was|been|got) )elected|(?:follower|candidate|leader) to/g

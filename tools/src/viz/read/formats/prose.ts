@@ -10,7 +10,7 @@ const TERM_PATTERN = /\b(?:T|(?:(?:current|curr?|my|new)_?)?term)[ :=[(]{0,3}(\d
 /** A line may have both terms, as in "term: 3 --> 4" or "oldTerm=3 newTerm=4". */
 const LATER_TERMS =
   /(?:\bT|[Tt]erm[ :=]{0,2}(?:from )?)(\d+)(?: ?(?:[-=]+>|→| to(?! \d+ [a-z])) ?(?:T|[Tt]erm )?(\d+))?\b/g
-const VOTED = /\bvoted for \D{0,7}\d/i
+const VOTED = /\bvoted for \D{0,7}(\d+)/i
 const SHUTDOWN = /kill|stop|quit|exit|shut/i
 const ARROW_PATTERN = /^(->|<-) ?\[?[a-z]{0,6} ?(\d+)/i
 const LEADING_TAGS = /^(?:[[(][^\])]*[\])]|T\d+|term[ =:]\d+|[\s:,])+/i
@@ -20,7 +20,7 @@ interface TermMemory {
   last: number
   /** A later line may be about a stale message, but a server's term never falls. */
   atRoleChange: number
-  /** A term in which it has followed, led or voted, so that a campaign needs a new one. */
+  /** A term in which it can't campaign, having followed, led or voted for another. */
   spent: number
 }
 
@@ -58,9 +58,10 @@ export class ProseReader {
     memory.last = term ?? memory.last
     const latest = Math.max(memory.last, memory.atRoleChange)
     if (role) memory.atRoleChange = term ?? 0
+    const votedFor = VOTED.exec(text)?.[1] ?? server
     if (role === 'Candidate') {
       if (term === undefined && memory.last === memory.spent) memory.last = 0
-    } else if (role || VOTED.test(text)) memory.spent = memory.last
+    } else if (role || votedFor !== server) memory.spent = memory.last
     return latest
   }
 }
