@@ -3,6 +3,8 @@ import { defineComponent, h, onBeforeUnmount, onMounted, ref } from 'vue'
 /** Renders into an element, and returns a function that unmounts it. */
 type Mount = (root: HTMLElement) => Promise<() => void>
 
+const LOAD_ERROR = 'Could not load the code. Check your connection and reload the page.'
+
 /** A Vue wrapper for a widget whose code loads only when the page is shown. */
 export function lazyComponent(
   className: string,
@@ -14,17 +16,27 @@ export function lazyComponent(
       const root = ref<HTMLElement>()
       let unmount = () => {}
       let isUnmounted = false
-      onMounted(async () => {
+      const hasFailed = ref(false)
+      const start = async () => {
         const mount = await load()
         if (!root.value || isUnmounted) return
         unmount = await mount(root.value)
         if (isUnmounted) unmount()
-      })
+      }
+      onMounted(() =>
+        start().catch((error) => {
+          hasFailed.value = true
+          throw error
+        }),
+      )
       onBeforeUnmount(() => {
         isUnmounted = true
         unmount()
       })
-      return () => h('div', { ref: root, class: className }, placeholder ?? undefined)
+      return () =>
+        hasFailed.value
+          ? h('p', { role: 'alert' }, LOAD_ERROR)
+          : h('div', { ref: root, class: className }, placeholder ?? undefined)
     },
   })
 }

@@ -15,7 +15,7 @@ import { decodeTrace } from './trace-codec.ts'
 
 /** What a link opens: a built-in scene or a recorded run. */
 export type LinkTarget =
-  | { readonly scene: string }
+  | { readonly scene: string; readonly step?: number }
   | { readonly recording: Recording; readonly time: number }
 
 /** An invalid link. The message says what is wrong with it. */
@@ -32,7 +32,6 @@ const STRING_FIELDS: readonly string[] = ['command', 'what', 'key', 'value', 'me
 /**
  * Encodes a run as a URL fragment. Examples:
  *
- *     scene=figure-8
  *     part=3&servers=5&seed=7&t=1200&do=400.5,submit,0,x%3D1;900,crash,0
  *     part=3&servers=3&seed=7&t=140&do=100,timeout,0;135,drop,1,0,RequestVoteReply,1
  *     part=1&servers=4&seed=7&mistake=half-is-enough&t=0
@@ -53,6 +52,11 @@ export function toHash(
   return change === undefined ? withActions : `${withActions}&change=${change}`
 }
 
+/** As in `scene=figure-8&step=3`. A link counts steps from 1, as the page does. */
+export function sceneHash(id: string, step: number): string {
+  return step === 0 ? `scene=${id}` : `scene=${id}&step=${step + 1}`
+}
+
 /** @returns null if the fragment names no scene or run. @throws LinkError */
 export function fromHash(hash: string): LinkTarget | null {
   if (hash.length > MAX_LINK_LENGTH) throw new LinkError('the link is too long')
@@ -64,7 +68,8 @@ export function fromHash(hash: string): LinkTarget | null {
       .map((field) => [field.slice(0, field.indexOf('=')), afterEquals(field)]),
   )
   const scene = fields.get('scene')
-  if (scene !== undefined) return { scene }
+  const step = Math.floor(Number(fields.get('step'))) - 1
+  if (scene !== undefined) return { scene, ...(step > 0 && { step }) }
   if (!fields.has('part')) return null
   const encodedActions = (fields.get('do') ?? '')
     .split(';')

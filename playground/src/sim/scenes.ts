@@ -17,7 +17,7 @@ export const OPENING: { readonly recording: Recording; readonly time: number } =
   time: 500,
 }
 
-const FIRST_ELECTION: Scene = {
+export const FIRST_ELECTION: Scene = {
   id: 'first-election',
   title: 'A first election',
   recording: { part: 1, servers: 5, seed: 1, actions: [] },

@@ -22,7 +22,7 @@ export class LectureBar {
   private readonly caption = h('p', { class: 'words', 'aria-live': 'polite' })
   private readonly counter = h('span', { class: 'count' })
   private readonly backButton: HTMLButtonElement
-  private readonly nextButton: HTMLButtonElement
+  readonly nextButton: HTMLButtonElement
   /** The scene that Next opens, at the end of this one. */
   private nextScene: string | undefined
 

@@ -14,7 +14,7 @@ const ACTIONS = [
   'do=;;,',
 ]
 const fragment = fc.oneof(
-  fc.constantFrom(...FIELDS, ...ACTIONS, '&', '=', '#', ';', ',', '%'),
+  fc.constantFrom(...FIELDS, ...ACTIONS, 'step=2', '&', '=', '#', ';', ',', '%'),
   fc.string(),
 )
 const link = fc
