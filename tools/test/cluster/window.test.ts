@@ -77,3 +77,14 @@ test('an unhealed fault stays active after its event is evicted', async () => {
     timeline.isCrashed(timeline.laneOfServer(id), timeline.rows - 1)
   expect([0, 1, 2].map(isDown)).toEqual([true, false, false])
 })
+
+test('an event keeps its time when earlier ones are evicted', async () => {
+  const window = windowWith()
+  const noon = Date.UTC(2026, 0, 1, 12)
+  for (let i = 1; i < 2 * WINDOW_SIZE; i += 1) addEvent(window, { time: noon + i })
+  const before = await openTimeline(window)
+  addEvent(window, { time: noon + 500 })
+  const after = await openTimeline(window)
+  expect(after.rows).toBeLessThan(before.rows)
+  expect(after.clock.time(after.rows - 2)).toBe(before.clock.time(before.rows - 1))
+})

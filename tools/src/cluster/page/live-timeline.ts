@@ -105,7 +105,7 @@ export class LiveTimeline {
   private renderBar(): void {
     this.bar.dataset.live = String(this.isFollowing)
     this.statusText.textContent = this.isFollowing
-      ? `Live · ${formatCount(this.eventCount)} events, newest at the bottom. `
+      ? 'Live · newest at the bottom. '
       : `Paused · ${formatCount(this.eventCount - this.drawnCount)} new events `
     this.hint.hidden = !this.isFollowing
     this.resumeButton.hidden = this.isFollowing

@@ -19,8 +19,10 @@ export class Clock {
     this.times = times
     // Some loggers print a time of day without a date.
     const earliest = source === 'cluster' ? HOUR_MS : MIN_EPOCH_MS
+    // A running cluster's oldest events drop out, so elapsed times would keep shifting.
+    const isRunning = source === 'raft' && status === 'unfinished'
     this.isWallClock =
-      (source === 'cluster' || status === 'log') &&
+      (source === 'cluster' || status === 'log' || isRunning) &&
       startTime >= earliest &&
       startTime < MAX_EPOCH_MS
     this.hasDate = this.isWallClock && startTime >= MIN_EPOCH_MS
