@@ -382,3 +382,27 @@ export const PRE_VOTE = {
   ],
   delaysMs: [0, 60],
 }
+
+/** Server 0 leads three members, and server 3 is the learner. */
+export const LEARNER = {
+  lastIndex: 20,
+  /** When the learner acknowledged `matchIndex`, and the leader's last index by then. */
+  replies: [
+    { atMs: 250, matchIndex: 10, lastIndex: 24 },
+    { atMs: 500, matchIndex: 20, lastIndex: 28 },
+    { atMs: 850, matchIndex: 28, lastIndex: 33 },
+    { atMs: 1050, matchIndex: 33, lastIndex: 36 },
+    { atMs: 1150, matchIndex: 36, lastIndex: 36 },
+  ],
+}
+
+/** In each case, the followers whose replies still reach server 0, and for how long. */
+export const CHECK_QUORUM = {
+  size: 5,
+  term: 2,
+  cases: [
+    { heard: [1, 2], ms: 400 },
+    { heard: [1], ms: 400 },
+    { heard: [], ms: 200 },
+  ],
+}

@@ -251,6 +251,27 @@ const ROWS: Readonly<Record<string, readonly Row[]>> = {
         `server ${PRE_VOTE.followers.length} times out ${ms === 0 ? 'now' : `${ms} ms from now instead`}`,
     ),
   ],
+  '7.4': [
+    { heading: 'Server 0 leads {0, 1, 2}, and adds server 3' },
+    {
+      name: '0 ms',
+      text: `catch-up begins; last command at index ${given.LEARNER.lastIndex}`,
+    },
+    ...given.LEARNER.replies.map(({ atMs, matchIndex, lastIndex }) => ({
+      name: `${atMs} ms`,
+      text: `matchIndex ${matchIndex}; last command at index ${lastIndex}`,
+    })),
+  ],
+  '7.5': [
+    {
+      heading: `Server 0 of ${given.CHECK_QUORUM.size} leads term ${given.CHECK_QUORUM.term}`,
+    },
+    ...steps(
+      given.CHECK_QUORUM.cases,
+      ({ heard, ms }) =>
+        `for ${ms} ms, it gets ${heard.length > 0 ? `replies only from ${setText(heard)}` : 'no replies'}`,
+    ),
+  ],
 }
 
 /** By problem number. */

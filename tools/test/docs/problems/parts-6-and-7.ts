@@ -212,6 +212,50 @@ function preVote() {
   })
 }
 
+/** Server 0 has just committed the first entry of `term`. */
+function clusterWithLeader(size: number, term: number) {
+  const cluster = part7Cluster(term - 1, Array(size).fill([]))
+  cluster.elect()
+  cluster.run(0, 1, cluster.ids)
+  expect(cluster.server(0).commitIndex).toBe(1)
+  return { cluster, leader: cluster.server(0) }
+}
+
+function learner() {
+  const { cluster, leader } = clusterWithLeader(3, 1)
+  const appendUpTo = (index: number) => {
+    while (leader.log.length < index) leader.submit('x')
+  }
+  appendUpTo(given.LEARNER.lastIndex)
+  leader.changes.request({ add: member(3) }, () => {}, true)
+  const promotion = given.LEARNER.replies.find(
+    ({ atMs, matchIndex, lastIndex }, i, all) => {
+      appendUpTo(lastIndex)
+      cluster.run(0, atMs - (all[i - 1]?.atMs ?? 0), [1])
+      // Two servers are a quorum, so the learner doesn't count yet.
+      expect(leader.commitIndex).toBe(lastIndex)
+      leader.matchIndex.set(3, matchIndex)
+      leader.changes.noteAnswer(3, {} as never)
+      return leader.configurations.isMember(3)
+    },
+  )
+  cluster.run(0, 100, [1])
+  return [
+    `${promotion?.atMs} ms`,
+    `entry ${leader.log.length}`,
+    `entry ${leader.commitIndex}`,
+  ]
+}
+
+function checkQuorum() {
+  const { size, term, cases } = given.CHECK_QUORUM
+  return cases.map(({ heard, ms }) => {
+    const { cluster, leader } = clusterWithLeader(size, term)
+    cluster.run(0, ms, heard)
+    return `${leader.role} in term ${leader.currentTerm}`
+  })
+}
+
 export const SOLVERS = {
   '6.1': catchUp,
   '6.2': install,
@@ -219,4 +263,6 @@ export const SOLVERS = {
   '7.1': changes,
   '7.2': quorums,
   '7.3': preVote,
+  '7.4': learner,
+  '7.5': checkQuorum,
 }
