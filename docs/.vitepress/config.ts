@@ -5,6 +5,7 @@ import { type DefaultTheme, defineConfig } from 'vitepress'
 import { ROOT } from '../../tools/src/cli/root.ts'
 import { headingAnchor } from '../../tools/src/markdown/anchor.ts'
 import { renderFence } from './code-blocks.ts'
+import { listGalleryBugs } from './gallery-list.ts'
 import { addGeneratedLinks, type State } from './generated-links.ts'
 import { GeneratedPages } from './generated-pages.ts'
 import { findRepository, showCloneCommands } from './repository.ts'
@@ -84,8 +85,10 @@ export default defineConfig({
     highlight: renderFence,
     config: (md) => {
       anchorGlossaryEntries(md)
+      listGalleryBugs(md)
       if (repository) showCloneCommands(md, repository)
       md.core.ruler.push('source-links', linkToSource)
+      md.core.ruler.push('public-images', serveImagesFromRoot)
       md.core.ruler.push('pictures', makeImagesFocusable)
       md.core.ruler.push('generated-links', (state) => {
         addGeneratedLinks(state as unknown as State, generatedPages)
@@ -119,7 +122,8 @@ export default defineConfig({
     },
     // The parts' code is built as is: minified code would be a different program.
     build: {
-      chunkSizeWarningLimit: 1000,
+      // The largest chunk is the search index, which loads on demand.
+      chunkSizeWarningLimit: 2500,
       rollupOptions: {
         // Ignore warnings about annotation comments in dependencies.
         onwarn: (warning, warn) => {
@@ -149,6 +153,16 @@ interface Token {
   readonly children: Token[] | null
   attrGet(name: string): string | null
   attrSet(name: string, value: string): void
+}
+
+/** A code host finds the images in `public`, but the site serves that at its root. */
+function serveImagesFromRoot({ tokens }: { tokens: Token[] }): void {
+  for (const token of tokens.flatMap((token) => token.children ?? token)) {
+    if (token.type.startsWith('html_'))
+      token.content = token.content.replace(/(src|srcset)="(\.\/)?public\//g, '$1="/')
+    const source = token.type === 'image' && token.attrGet('src')
+    if (source) token.attrSet('src', source.replace(/^(\.\/)?public\//, '/'))
+  }
 }
 
 /** Images scroll horizontally on phones. Focus lets keyboard users scroll them too. */

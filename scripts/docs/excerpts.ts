@@ -95,7 +95,7 @@ export function fillExcerpts(
 
 /** The comments allowed in a chapter. Anything else is probably a typo. */
 const MARKER_PATTERN =
-  /^(?:excerpt: \S.*|run(?: exit \d+)?(?:, open at [\d.]+)?|not run: .+|(?:change|file): \S+|clone|@content)$/
+  /^(?:excerpt: \S.*|run(?: exit \d+)?(?:, open at [\d.]+)?|not run: .+|(?:change|file): \S+|clone|bugs|@content)$/
 
 /** Catches problems that would otherwise go unnoticed, like a marker with no block. */
 function findMarkerProblems(text: string): string[] {

@@ -22,11 +22,15 @@ const openFiles = new Map<number, OpenFile>()
 const locks = new Map<File, number>()
 let lastId = 0
 
+export const constants = { O_RDWR: 2, O_CREAT: 64 }
+
 const memoryFs = {
-  openSync(path: string, flags: string): number {
+  openSync(path: string, flags: string | number): number {
+    const creates =
+      typeof flags === 'number' ? flags & constants.O_CREAT : flags === 'a+'
     const isDirectory =
       flags === 'r' && !filesByPath.has(path) && pathsUnder(path).length > 0
-    if (!isDirectory && (flags === 'w' || (flags === 'a+' && !filesByPath.has(path)))) {
+    if (!isDirectory && (flags === 'w' || (creates && !filesByPath.has(path)))) {
       filesByPath.set(path, { bytes: Buffer.alloc(0) })
     }
     lastId += 1
