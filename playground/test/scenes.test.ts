@@ -1,8 +1,18 @@
 /** The built-in scenes do what their captions say. */
 import { expect, test } from 'vitest'
+import { fromHash, toHash } from '../src/sim/link.ts'
 import { Playback } from '../src/sim/playback.ts'
 import { findScene, SCENES } from '../src/sim/scenes.ts'
 import { mostSignificantEvent } from '../src/sim/significance.ts'
+import { StateMachines } from '../src/sim/state-machines.ts'
+import { serverLabels } from '../src/view/format.ts'
+import {
+  lane,
+  nodeScale,
+  partOfLane,
+  position,
+  TIMER_RADIUS,
+} from '../src/view/geometry.ts'
 import './parts.ts'
 
 /** A server's role, term and log. A star marks entries it knows are committed. */
@@ -22,6 +32,7 @@ function openScene(id: string) {
   const playback = new Playback(scene.recording)
   return {
     playback,
+    steps: scene.captions.map(({ at }) => at),
     at: async (time: number) => {
       await playback.goTo(time)
       return playback.simulation.ids.map((server) => summarizeServer(playback, server))
@@ -30,10 +41,14 @@ function openScene(id: string) {
 }
 
 test('first election: server 1 times out first and wins', async () => {
-  const { at } = openScene('first-election')
+  const { playback, at, steps } = openScene('first-election')
   expect(await at(317.4)).toEqual(['F0', 'C1', 'F0', 'F0', 'F0'])
   expect(await at(345)).toEqual(['F1', 'C1', 'F1', 'F1', 'F1'])
-  expect(await at(368)).toEqual(['F1', 'L1', 'F1', 'F1', 'F1'])
+  expect(await at(steps[3] as number)).toEqual(['F1', 'L1', 'F1', 'F1', 'F1'])
+  expect(serverLabels(playback.simulation, 1, true)).toEqual([
+    '3 of 5 votes',
+    'from 0, 1, 4',
+  ])
   expect(await at(3000)).toEqual(['F1', 'L1', 'F1', 'F1', 'F1'])
 })
 
@@ -55,13 +70,25 @@ test('an old leader returns, and its uncommitted entry is overwritten', async ()
   expect((await at(1700))[0]).toBe('F2 x=1/1* x=3/2*')
 })
 
-test('restarting a part 2 server violates an invariant', async () => {
-  const { playback, at } = openScene('a-crash-forgets')
-  await at(399)
-  expect(playback.simulation.violation).toBeNull()
-  await at(400)
+test('a restarted part 2 server votes twice, and both candidates win', async () => {
+  const { playback, at, steps } = openScene('a-crash-forgets')
+  const pictures = []
+  for (const time of steps)
+    pictures.push(`${await at(time)} ${serverLabels(playback.simulation, 1, true)[0]}`)
+  expect(pictures).toEqual([
+    'L1,F1,F0 voted for 0',
+    'L1,D1,F0 crashed',
+    'L1,F0,F0 no vote',
+    'L1,F1,C1 voted for 2',
+    'L1,F1,L1 voted for 2',
+  ])
+  expect(playback.simulation.violation?.invariant).toBe('Election Safety')
+  const { recording } = playback
+  expect(fromHash(toHash(recording, 0))).toEqual({ recording, time: 0 })
+  // Any other run stops at the restart.
+  await playback.load({ ...recording, amnesia: undefined })
+  await playback.runToViolation()
   expect(playback.simulation.violation?.invariant).toBe('Monotonic Term')
-  expect(playback.simulation.isOver).toBe(true)
 })
 
 test('figure 8: an uncommitted entry on a majority is overwritten', async () => {
@@ -120,8 +147,53 @@ test('delayed response: the append is logged twice but applied once', async () =
   expect(playback.simulation.view(0)).toMatchObject({ commitIndex: 5 })
   expect(playback.simulation.heldResponses).toBe(2)
   expect(playback.simulation.requests.at(-1)?.outcome).toBeNull()
+  for (const id of playback.simulation.ids) {
+    expect(playback.simulation.condition(id).skipped).toEqual({ 5: 4 })
+    expect(playback.simulation.keysAt(id)).toMatchObject([{ key: 'x', value: 'ab' }])
+  }
   await at(2500)
   const { answer, outcome } = playback.simulation.requests.at(-1) ?? {}
   expect(outcome).toBe('done')
   expect(answer).toMatchObject({ version: 4, previous: 'a' })
 })
+
+test.each([
+  ['a retry that changes nothing', [2, 1, 0], [3], { 4: 3 }],
+  ['a retry that writes again', [2, 1, 0], [4], {}],
+  ['a retry that deletes again', [2, 1, 0], [], {}],
+  ['the next operation', [2, 2, 0], [3], {}],
+  ['another client’s operation', [1, 1, 0], [3], {}],
+])('only a skipped retry is marked: %s', (_, session, versions, skipped) => {
+  const machines = new StateMachines()
+  const apply = (index: number, session: number[], versions: number[]) => {
+    const command = JSON.stringify({ op: 'any', key: 'x', session })
+    const keys = versions.map((version) => ({ key: 'x', value: '', version }))
+    machines.noteApplied(
+      0,
+      { index, term: 1, command },
+      { lookUp: () => keys[0] ?? null },
+    )
+  }
+  apply(3, [2, 1, 0], [3])
+  apply(4, session, versions)
+  expect(machines.skippedBy(0)).toEqual(skipped)
+})
+
+test.each([3, 4, 5, 6, 7, 8, 9])(
+  'a client’s messages cross none of %i servers',
+  (size) => {
+    const ids = [...Array(size).keys()]
+    for (const id of ids) {
+      const points = [lane(100, id, size), lane(id, 100, size)].flatMap((path) =>
+        Array.from({ length: 51 }, (_, i) => partOfLane(path, i / 50)[2]),
+      )
+      const distances = ids
+        .filter((other) => other !== id)
+        .map((other) => position(other, size))
+        .flatMap((at) => points.map(({ x, y }) => Math.hypot(x - at.x, y - at.y)))
+      expect(Math.min(...distances), `to ${id}`).toBeGreaterThan(
+        TIMER_RADIUS * nodeScale(size),
+      )
+    }
+  },
+)

@@ -19,6 +19,7 @@ function observe(run: Run) {
       .map((view) => `${view.firstIndex}-${view.lastIndex}/${view.commitIndex}`)
       .join(' '),
     members: views.map(({ members }) => members?.join('')).join(' '),
+    values: run.ids.map((id) => run.keysAt(id)?.[0]?.value ?? '-').join(' '),
     learner: (views[0] as { learner?: number | null }).learner,
     request: [f, outcome ?? 'pending', answer?.value].filter(Boolean).join(' '),
     inFlight: run.inFlight.map(({ id, lostAt }) => (lostAt ? 'lost ' : '') + id.message),
@@ -37,7 +38,7 @@ test.each<[string, object[]]>([
     [
       { roles: 'L2 F2 F2', request: 'put done', events: has('"value":"old"') },
       { roles: 'L2 L3 F3' },
-      { request: 'put done', logs: '1-1/1 1-2/2 1-2/2' },
+      { request: 'put done', logs: '1-1/1 1-2/2 1-2/2', values: 'old new new' },
       { request: 'get pending', inFlight: flying('Get') },
       { request: 'get done old', violation: 'Linearizability' },
     ],
@@ -60,7 +61,11 @@ test.each<[string, object[]]>([
       { roles: 'L1 F1 D1', logs: '1-5/5 1-5/5 1-3/3' },
       { logs: '6-6/6 6-6/6 1-3/3' },
       { roles: 'L1 F1 F1', inFlight: flying('InstallSnapshot'), logs: has(' 1-3/') },
-      { logs: '6-6/6 6-6/6 7-6/6', events: lacks(/^2 appends entry [456]/m) },
+      {
+        logs: '6-6/6 6-6/6 7-6/6',
+        values: 'd d d',
+        events: lacks(/^2 appends entry [456]/m),
+      },
       { logs: expect.stringMatching(/ 7-7\/7$/), events: has('2 appends entry 7') },
     ],
   ],
@@ -71,7 +76,11 @@ test.each<[string, object[]]>([
       { members: '012 012 012 ', logs: has(' 1-0/0'), learner: 3 },
       { members: '012 012 012 012', logs: '1-3/3 1-3/3 1-3/3 1-3/3', learner: 3 },
       { members: '0123 012 012 012', logs: has('1-4/3'), learner: null },
-      { members: '0123 0123 0123 0123', logs: '1-4/4 1-4/4 1-4/4 1-4/4' },
+      {
+        members: '0123 0123 0123 0123',
+        values: '1 1 1 1',
+        logs: '1-4/4 1-4/4 1-4/4 1-4/4',
+      },
     ],
   ],
   [

@@ -53,6 +53,7 @@ export interface ServerState {
   /** The entries of its log, from `firstIndex` on. */
   readonly entries: readonly ReturnType<ReturnType<Run['view']>['entryAt']>[]
   readonly condition: ReturnType<Run['condition']>
+  readonly keys: ReturnType<Run['keysAt']>
   readonly buttons: ReturnType<Run['buttonsAt']>
   readonly canTakeSnapshot: ReturnType<Run['canTakeSnapshot']>
   readonly changes: ReturnType<Run['changesAt']>

@@ -119,7 +119,9 @@ const INITIAL_SERVER_STATE: ServerState = {
     electionTimer: null,
     votes: [],
     progress: null,
+    skipped: {},
   },
+  keys: null,
   buttons: [],
   canTakeSnapshot: null,
   changes: null,
@@ -175,6 +177,10 @@ export class RemoteRun implements Run {
 
   condition(id: number): ReturnType<Run['condition']> {
     return this.serverState(id).condition
+  }
+
+  keysAt(id: number): ReturnType<Run['keysAt']> {
+    return this.serverState(id).keys
   }
 
   buttonsAt(id: number): ReturnType<Run['buttonsAt']> {

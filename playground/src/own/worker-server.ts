@@ -154,6 +154,7 @@ function captureServerState(run: PlaygroundSimulation, id: number): ServerState 
     },
     entries: Array.from({ length: count }, (_, i) => view.entryAt(firstIndex + i)),
     condition: run.condition(id),
+    keys: run.keysAt(id),
     buttons: run.buttonsAt(id),
     canTakeSnapshot: run.canTakeSnapshot(id),
     changes: run.changesAt(id),

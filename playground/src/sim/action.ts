@@ -130,6 +130,7 @@ export const recordingSchema = z.object({
     ),
   ),
   lease: z.optional(z.literal('yes', { error: 'lease must be "yes" or omitted' })),
+  amnesia: z.optional(z.literal('yes', { error: 'amnesia must be "yes" or omitted' })),
   story: z.optional(z.string()),
   time: timeSchema,
   actions: z.array(z.discriminatedUnion('do', actionSchemas as NonEmptySchemas)).check(
@@ -150,8 +151,14 @@ export interface ClusterSetup {
   readonly change?: string | undefined
   /** Enables lease reads, in parts that support them. */
   readonly lease?: 'yes' | undefined
+  /** Runs on after a server forgets its term and vote, to show the harm. */
+  readonly amnesia?: 'yes' | undefined
   /** A model checker trace that schedules the first events. Any action cancels it. */
   readonly story?: string | undefined
+}
+
+export function uncheckedInvariants({ amnesia }: ClusterSetup): readonly string[] {
+  return amnesia ? ['Monotonic Term', 'One Vote per Term'] : []
 }
 
 /** The setup plus every user action, which is enough to replay the run. */

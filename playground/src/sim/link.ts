@@ -39,14 +39,25 @@ const STRING_FIELDS: readonly string[] = ['command', 'what', 'key', 'value', 'me
  *     part=5&servers=3&seed=7&mistake=lease-without-promise&lease=yes&t=0
  */
 export function toHash(
-  { part, servers, seed, mistake, change, lease, story: trace, actions }: Recording,
+  {
+    part,
+    servers,
+    seed,
+    mistake,
+    change,
+    lease,
+    amnesia,
+    story: trace,
+    actions,
+  }: Recording,
   time: number,
 ): string {
   const bugParam = mistake === undefined ? '' : `&mistake=${mistake}`
   const leaseParam = lease === undefined ? '' : `&lease=${lease}`
   const setupParams = `part=${part}&servers=${servers}&seed=${seed}${bugParam}${leaseParam}`
   const traceParam = trace === undefined ? '' : `&story=${trace}`
-  const base = `${setupParams}${traceParam}&t=${ceilToTenth(time)}`
+  const amnesiaParam = amnesia === undefined ? '' : `&amnesia=${amnesia}`
+  const base = `${setupParams}${amnesiaParam}${traceParam}&t=${ceilToTenth(time)}`
   const encodedActions = actions.map(encodeAction).join(';')
   const withActions = encodedActions === '' ? base : `${base}&do=${encodedActions}`
   return change === undefined ? withActions : `${withActions}&change=${change}`
@@ -81,6 +92,7 @@ export function fromHash(hash: string): LinkTarget | null {
     mistake: fields.get('mistake'),
     change: fields.get('change'),
     lease: fields.get('lease'),
+    amnesia: fields.get('amnesia'),
     story: fields.get('story'),
     time: parseNumber(fields.get('t') ?? '0'),
     actions: encodedActions.map(parseAction),

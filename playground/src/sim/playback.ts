@@ -236,6 +236,7 @@ function extractSetup({
   mistake,
   change,
   lease,
+  amnesia,
   story,
 }: ClusterSetup): ClusterSetup {
   return {
@@ -245,6 +246,7 @@ function extractSetup({
     ...(mistake !== undefined && { mistake }),
     ...(change !== undefined && { change }),
     ...(lease !== undefined && { lease }),
+    ...(amnesia !== undefined && { amnesia }),
     ...(story !== undefined && { story }),
   }
 }

@@ -20,6 +20,7 @@ export const OPENING: { readonly recording: Recording; readonly time: number } =
 export const FIRST_ELECTION: Scene = {
   id: 'first-election',
   title: 'A first election',
+  showsTally: true,
   recording: { part: 1, servers: 5, seed: 1, actions: [] },
   captions: [
     {
@@ -41,7 +42,7 @@ export const FIRST_ELECTION: Scene = {
         'reset their timers. Their replies are in flight.',
     },
     {
-      at: 368,
+      at: 366.5,
       text:
         'Three votes out of five are a majority. Server 1 is the leader of term 1, ' +
         'and immediately sends everyone a heartbeat.',
@@ -250,27 +251,40 @@ const FIGURE_8_SAFE: Scene = {
 const CRASH_LOSES_STATE: Scene = {
   id: 'a-crash-forgets',
   title: 'What a crash forgets',
+  showsTally: true,
   recording: {
     part: 2,
     servers: 3,
     seed: 1,
-    actions: [timeout(100, 0), crash(300, 1), restart(400, 1)],
+    amnesia: 'yes',
+    actions: [...cutLinks(0, 0, [2]), timeout(10, 0), crash(135, 1), restart(450, 1)],
   },
   captions: [
     {
-      at: 0,
-      text: 'Part 2 keeps all its state in memory. Watch a server crash and restart.',
-    },
-    {
-      at: 399,
-      text: 'Server 1 voted for server 0 in term 1, and then crashed.',
-    },
-    {
-      at: 400,
+      at: 130,
       text:
-        'Server 1 restarts. It has forgotten term 1 and its vote, so it could vote a second ' +
-        'time. That violates an invariant. Part 3 persists the term, the vote and ' +
-        'the log.',
+        'Server 1 has voted for server 0, which leads term 1 with two votes out of ' +
+        'three. A cut link keeps server 2 from hearing of it.',
+    },
+    {
+      at: 150,
+      text: 'Server 1 crashes. Part 2 keeps its term and its vote only in memory.',
+    },
+    {
+      at: 450,
+      text: 'Server 1 restarts in term 0. It has forgotten that it ever voted.',
+    },
+    {
+      at: 585,
+      text:
+        'Server 2 times out and runs in term 1 too. Server 1 sees no reason to say ' +
+        'no, and casts its second vote of that term.',
+    },
+    {
+      at: 600,
+      text:
+        'Term 1 now has two leaders, and both counted server 1’s vote. That’s why part ' +
+        '3 persists the term and the vote, along with the log.',
     },
   ],
 }
@@ -299,7 +313,7 @@ const DELAYED_RESPONSE: Scene = {
       at: 890,
       text:
         'The put is done. From now on, server 0’s responses to the client are held ' +
-        'back. Unaware of this, the client sends its append.',
+        'back. Unaware of this, the client will send its append.',
     },
     {
       at: 1000,
@@ -311,8 +325,8 @@ const DELAYED_RESPONSE: Scene = {
       at: 2290,
       text:
         'After a second of silence, the client retried with the same sequence ' +
-        'number: entry 5. Part 4’s client can’t retry safely, because "b" would be ' +
-        'appended twice.',
+        'number: entry 5. Every server skips that duplicate, so x is still "ab". ' +
+        'Without sessions, it would be "abb".',
     },
     {
       at: 2500,

@@ -87,7 +87,7 @@ const READ_WAITS: Scene = {
     },
     ...DEPOSED_LEADER_CAPTIONS,
     {
-      at: 2390,
+      at: 2345,
       text:
         'Server 0 has the read, but its heartbeats get no replies, so it can’t ' +
         'confirm that it still leads. The get stays pending.',

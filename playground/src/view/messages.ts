@@ -12,12 +12,8 @@ import {
   messageKey,
 } from '../sim/traffic.ts'
 import { describeMessage } from './format.ts'
+import { type Lane, partOfLane } from './geometry.ts'
 import { makeButton, setAttributes, svg } from './svg.ts'
-
-export interface Point {
-  readonly x: number
-  readonly y: number
-}
 
 interface MessageStyle {
   readonly classes: string
@@ -28,19 +24,19 @@ interface MessageStyle {
 interface Marker {
   readonly group: SVGGElement
   readonly body: SVGGElement
-  readonly trail: SVGLineElement
+  readonly trail: SVGPathElement
   readonly classes: string
 }
 
 /** A moving message is hard to hit, so its target is larger than its shape. */
 const TARGET_RADIUS = 17
-/** A lost message is drawn clear of the servers at both ends of its link. */
-const LOST_FRACTIONS = [0.16, 0.8] as const
+/** A lost message is drawn clear of the servers and labels at both ends of its link. */
+const LOST_FRACTIONS = [0.35, 0.65] as const
 
 export class MessageLayer {
   readonly element = svg('g', { class: 'messages' })
   private readonly markers = new Map<string, Marker>()
-  private readonly lane: (from: number, to: number) => readonly [Point, Point]
+  private readonly lane: (from: number, to: number) => Lane
   private readonly onSelect: ((id: MessageId) => void) | undefined
 
   /** @param onSelect omitted if messages can't be selected. */
@@ -80,7 +76,7 @@ export class MessageLayer {
 
   private createMarker(message: MessageInFlight, style: MessageStyle): Marker {
     const { onSelect } = this
-    const trail = svg('line', { class: 'trail' })
+    const trail = svg('path', { class: 'trail' })
     const body = svg('g', { class: 'at' }, ...drawShape(style))
     if (onSelect && message.lostAt === null) {
       body.prepend(svg('circle', { r: TARGET_RADIUS, class: 'target' }))
@@ -102,15 +98,16 @@ export class MessageLayer {
     now: number,
     isMotionReduced: boolean,
   ): void {
-    const [a, b] = this.lane(message.rpc.from, message.rpc.to)
+    const lane = this.lane(message.rpc.from, message.rpc.to)
     let fraction = fractionTraveled(message, now)
     if (message.lostAt !== null)
       fraction = Math.min(Math.max(fraction, LOST_FRACTIONS[0]), LOST_FRACTIONS[1])
     else if (isMotionReduced) fraction = 0.5
-    const x = (a.x + (b.x - a.x) * fraction).toFixed(1)
-    const y = (a.y + (b.y - a.y) * fraction).toFixed(1)
-    setAttributes(body, { transform: `translate(${x} ${y})` })
-    setAttributes(trail, { x1: a.x.toFixed(1), y1: a.y.toFixed(1), x2: x, y2: y })
+    const [start, control, end] = partOfLane(lane, fraction).map(
+      ({ x, y }) => `${x.toFixed(1)} ${y.toFixed(1)}`,
+    )
+    setAttributes(body, { transform: `translate(${end})` })
+    setAttributes(trail, { d: `M${start} Q${control} ${end}` })
   }
 }
 
@@ -165,6 +162,16 @@ function drawShape({ path, sign }: MessageStyle): SVGElement[] {
   ]
 }
 
+/** A break in a horizontal link. */
+export function cutMark(): SVGElement {
+  return svg(
+    'g',
+    { class: 'gap' },
+    svg('rect', { x: -5, y: -3, width: 10, height: 6 }),
+    svg('path', { d: 'M-13,0 H-5 M-2,-9 L-8,9 M8,-9 L2,9 M5,0 H13' }),
+  )
+}
+
 /** The symbols that a part's cluster can show. */
 export function legendItems({ hasLog, lab }: Part): HTMLElement[] {
   const item = (label: string, ...shapes: SVGElement[]) => {
@@ -188,7 +195,8 @@ export function legendItems({ hasLog, lab }: Part): HTMLElement[] {
     message('rejection', REJECTION),
     ...(lab.rpcs.InstallSnapshot ? [message('snapshot', SNAPSHOT)] : []),
     ...(lab.clients ? [message('client or other RPC', OTHER)] : []),
-    message('lost or cut', LOST),
+    message('lost', LOST),
+    item('cut link', svg('g', { class: 'cut' }, cutMark())),
     h('li', { class: 'note' }, 'Click a server, message or link.'),
   ]
 }

@@ -36,6 +36,8 @@ export interface ServerView {
   readonly snapshots?: SnapshotsView
   /** The serialized state machine; for parts that have one. */
   readonly state?: string
+  /** Reads a key for the playground. Its version is the index of its last change. */
+  lookUp?(key: string): { readonly value: string; readonly version: number } | null
   /** The number of pending client requests; for parts with clients. */
   readonly waiting?: number
   /** Whether it may serve reads without contacting a quorum; for parts with leases. */
