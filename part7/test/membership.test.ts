@@ -466,9 +466,18 @@ async function interruptChange(
   const finalMembers = membersAfter(membersAt(h, leader), change)
   // The entry can spread, but without replies the leader can't finish before the crash.
   for (const id of otherMembers(h, leader)) h.cutLink(id, leader)
+  const goal =
+    'add' in change ? `add server ${change.add.id}` : `remove server ${change.remove}`
+  h.note(`asks server ${leader} to ${goal}`)
   const pending = h.tryChange(leader, change)
   await h.sleepMs(h.chance() * 25)
   await expectPending(pending)
+  const { learner } = h.consensus(leader).changes
+  h.note(
+    learner
+      ? `server ${learner.id} is still a learner, so the change has no entry yet`
+      : 'the change is in the leader’s log, uncommitted',
+  )
   for (const id of victims) await h.crashPeer(id)
   expect((await pending).outcome).not.toBe('done')
   h.heal()
@@ -476,6 +485,9 @@ async function interruptChange(
   for (const id of victims) await h.restartPeer(id)
 
   // Whether or not the change survived, a retry completes it.
+  const members = membersAt(h, (await h.checkSingleLeader()).id)
+  const fate = members.length === finalMembers.length ? 'survived' : 'was lost'
+  h.note(`the change ${fate}: the members are ${members.join(', ')}; asks again`)
   await h.change(change)
   // Once it is done, no crash can undo it.
   for (const id of victims) await h.crashPeer(id)
