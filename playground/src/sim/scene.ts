@@ -6,7 +6,7 @@ export interface Scene {
   readonly title: string
   /** With a gallery bug, the scene shows only the cluster that has it. */
   readonly recording: Recording
-  /** Labels each server with its timer or its voters, and leaves out the logs. */
+  /** Draws the timers to one scale, lists the voters, and leaves out the logs. */
   readonly showsTally?: true
   /** The steps. Each describes the cluster at a time, in simulated ms. */
   readonly captions: readonly { readonly at: number; readonly text: string }[]
