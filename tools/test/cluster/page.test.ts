@@ -175,6 +175,17 @@ pageTest(
     }
     await expect.poll(distinctLastIndexes, LONG_WAIT).toBe(1)
 
+    // The timeline lags behind the cards, so wait until it is past the restart.
+    await sendUntilDone(page, {
+      op: 'put',
+      key: 'later',
+      value: '1',
+      serverId: thirdLeader,
+    })
+    await expect
+      .poll(() => page.locator('.table').textContent(), LONG_WAIT)
+      .toContain('put later')
+
     // The faults appear in the timeline, which stays live until one is selected.
     const faults = page.locator('.jump', { hasText: 'fault' })
     const faultCount = async () =>
