@@ -468,12 +468,14 @@ async function interruptChange(
   for (const id of otherMembers(h, leader)) h.cutLink(id, leader)
   const goal =
     'add' in change ? `add server ${change.add.id}` : `remove server ${change.remove}`
-  h.note(`asks server ${leader} to ${goal}`)
+  const note = (id: number, text: string) => h.consensus(id).trace('note', text)
+  note(leader, `is asked to ${goal}`)
   const pending = h.tryChange(leader, change)
   await h.sleepMs(h.chance() * 25)
   await expectPending(pending)
   const { learner } = h.consensus(leader).changes
-  h.note(
+  note(
+    leader,
     learner
       ? `server ${learner.id} is still a learner, so the change has no entry yet`
       : 'the change is in the leader’s log, uncommitted',
@@ -485,9 +487,13 @@ async function interruptChange(
   for (const id of victims) await h.restartPeer(id)
 
   // Whether or not the change survived, a retry completes it.
-  const members = membersAt(h, (await h.checkSingleLeader()).id)
+  const next = await h.checkSingleLeader()
+  const members = membersAt(h, next.id)
   const fate = members.length === finalMembers.length ? 'survived' : 'was lost'
-  h.note(`the change ${fate}: the members are ${members.join(', ')}; asks again`)
+  note(
+    next.id,
+    `the change ${fate}: the members are ${members.join(', ')}; the test retries`,
+  )
   await h.change(change)
   // Once it is done, no crash can undo it.
   for (const id of victims) await h.crashPeer(id)
