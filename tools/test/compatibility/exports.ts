@@ -1,5 +1,5 @@
 /** Lists what a checkout exports, without running it. */
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { parseSync } from 'oxc-parser'
 import { listFilesRecursively } from '../../src/parts/files.ts'
@@ -20,9 +20,23 @@ export function exportSurface(root: string): Surface {
     ...partFiles.map((file): Module => [file, file]),
     ...toolModules(root),
     ['raft-tutorial', 'tools/src/package/api.ts'],
+    ['raft-tutorial/replica', 'tools/src/replica/index.ts'],
+    ['raft-tutorial/simulate', 'tools/src/simulate/index.ts'],
   ]
   return modules.flatMap(([name, file]) =>
     itemsOf(name, exportedNames(join(root, file))),
+  )
+}
+
+/** A new export is public only if the package has it, or the docs name it. */
+export function documentedExports(root: string): Surface {
+  const docs = join(root, 'docs')
+  const pages = readdirSync(docs).filter((name) => name.endsWith('.md'))
+  const text = pages.map((page) => readFileSync(join(docs, page), 'utf8')).join('\n')
+  const documented = new Set(text.match(/(?<=`)\w+(?=[`(<.])/g))
+  return exportSurface(root).filter(
+    (item) =>
+      item.startsWith('raft-tutorial') || documented.has(item.split(': ')[1] ?? ''),
   )
 }
 

@@ -1,17 +1,13 @@
 // @module-tag slow
 // @module-tag history
 /** A reader's own tests may import a part's test support by its released paths and names. */
-import { execFileSync } from 'node:child_process'
 import { basename } from 'node:path'
 import { parseSync } from 'oxc-parser'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { ROOT } from '../../src/cli/root.ts'
 import { RELEASES } from '../../src/exercise/released-versions.ts'
 import { ScratchRepo } from '../docs/scratch.ts'
-
-function git(...args: string[]): string {
-  return execFileSync('git', args, { cwd: ROOT, encoding: 'utf8' })
-}
+import { git } from './released-code.ts'
 
 /** One assertion for each value that a release's support modules exported. */
 function exportAssertions(commit: string): string[] {

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest'
 import { isWritten, stubOutBodies } from '../../src/exercise/bodies.ts'
 import { carryFile } from '../../src/exercise/carry.ts'
 import {
+  fingerprintOf,
   leafDeclarations,
   parseDeclarations,
   printBlock,
@@ -114,6 +115,30 @@ test('our code from an earlier release is replaced by the current code', () => {
   expect(carryOver(old, changedSource, { released: new Set(fingerprints) }).text).toBe(
     changedSource,
   )
+})
+
+test('an edited statement takes the place of ours, and an added one does not', () => {
+  const before = `${baseSource}\ntry {\n  a()\n} catch {}\n`
+  const edited = before.replace('a()', 'a(1)')
+  for (const text of [edited, `${before}try {\n  a(2)\n} catch {}\n`]) {
+    const own = ['`try {` in a.ts']
+    expect(carryOver(text, before, { before })).toMatchObject({ text, own })
+  }
+})
+
+test('a student’s field stays in an interface, though we have such a line elsewhere', () => {
+  const before = 'interface Reply {\n  term: number\n}\n'
+  const own = before.replace('}', '  id: number\n}')
+  const released = new Set([fingerprintOf('id: number')])
+  expect(carryOver(own, before, { before, released }).text).toBe(own)
+  released.add(fingerprintOf(own))
+  expect(carryOver(own, before, { before, released }).text).toBe(before)
+})
+
+test('our code keeps the student’s comments, but not an earlier mark', () => {
+  const noted = baseSource.replace('+= n', '+= n // a note')
+  const marked = noted.replace('return', '// TODO(part1): a type error\n    return')
+  expect(carryOver(marked).text).toBe(noted)
 })
 
 test('a helper is renamed when the next part uses its name', () => {
