@@ -4,7 +4,6 @@
  */
 import { existsSync } from 'node:fs'
 import { posix } from 'node:path'
-import { pathToFileURL } from 'node:url'
 import type { Plugin } from 'vite'
 import type { VitestPluginContext } from 'vitest/node'
 import { ROOT } from '../cli/root.ts'
@@ -107,7 +106,6 @@ const VIRTUAL_PREFIX = '\0moved:'
 export function movedTestSupport(): Plugin {
   const load = (id: string): string | null =>
     id.startsWith(VIRTUAL_PREFIX) ? forwarderAt(id.slice(VIRTUAL_PREFIX.length)) : null
-  const needsRoot = (id: string): boolean => id.endsWith('/process-cluster.ts')
   return {
     name: 'moved-test-support',
     // Vite asks only about imports that it couldn't resolve itself.
@@ -117,16 +115,28 @@ export function movedTestSupport(): Plugin {
       return forwarderAt(file) === null ? null : VIRTUAL_PREFIX + file
     },
     load,
-    // Exercises up to c0376171 take the folder that contains them for the repository.
     transform(code, id) {
-      if (!needsRoot(id)) return null
-      const root = JSON.stringify(pathToFileURL(ROOT).href)
-      return { code: code.replace(/["'](\.\.\/)+\.\.["']/, () => root), map: null }
+      const line = oldRootLine(id)
+      if (line === null) return null
+      const fixed = `const ROOT = ${JSON.stringify(`${ROOT}/`)}`
+      return { code: code.replace(line, () => fixed), map: null }
     },
     configureVitest({ experimental_defineCacheKeyGenerator }: VitestPluginContext) {
-      experimental_defineCacheKeyGenerator(({ id }) => (needsRoot(id) ? ROOT : load(id)))
+      experimental_defineCacheKeyGenerator(({ id }) =>
+        oldRootLine(id) ? ROOT : load(id),
+      )
     },
   }
+}
+
+/**
+ * The line with which our process-cluster.ts found the repository up to c0376171, as Vite
+ * prints it. In an exercise, it stops one directory short. Other files have no such line.
+ */
+function oldRootLine(path: string): string | null {
+  const match = /\/test\/(support\/)?process-cluster\.ts$/.exec(path)
+  const up = match?.[1] ? '../../..' : '../..'
+  return match && `const ROOT = fileURLToPath(new URL("${up}", import.meta.url))`
 }
 
 /** @returns the code to load, or null unless a module has moved away from this path. */
