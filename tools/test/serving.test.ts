@@ -112,7 +112,9 @@ test.each(['part4', 'part5', 'part6', 'part7'])(
     const unfollow = vi.fn()
     const reader = new Feed(() => unfollow).open()
     vi.advanceTimersByTime(60_000)
-    expect(String(reader.read()).match(/^: still here$/gm)).toHaveLength(4)
+    let text = ''
+    while (reader.readableLength > 0) text += reader.read()
+    expect(text.match(/^: still here$/gm)).toHaveLength(4)
     reader.destroy()
     await vi.waitFor(() => expect(unfollow).toHaveBeenCalled())
     expect(vi.getTimerCount()).toBe(0)

@@ -87,9 +87,10 @@ async function observe(): Promise<number> {
   cluster.resume(victim)
   await pollUntil(async () => (await cluster.status(victim))?.blocked || null)
   await cluster.faults.heal()
-  observed.describesThreads = /^server 0, process \d+\n {2}(node|MainThread) \S/.test(
-    cluster.describeProcesses(),
-  )
+  observed.describesThreads =
+    /^server 0, process \d+\n {2}(node|MainThread|node-MainThread) \S/.test(
+      cluster.describeProcesses(),
+    )
   observed.isCutOff = (await pollUntil(() => cluster.status(victim))).blocked
   observed.deaths = deaths
   await cluster.close()

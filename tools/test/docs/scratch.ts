@@ -203,6 +203,8 @@ function userShellOptions(folder: string) {
       RAFT_BRIEF: '1',
       // Without SHLVL, bash takes the command for a remote one and first runs ~/.bashrc.
       SHLVL: '1',
+      // npm's warnings depend on its version and on the machine's .npmrc.
+      npm_config_loglevel: 'error',
     },
     extendEnv: false,
   } as const
