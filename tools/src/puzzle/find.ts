@@ -1,3 +1,4 @@
+import { printError } from '../cli/print.ts'
 import type { FailingCase } from '../explore/case.ts'
 import { generateSchedule } from '../explore/generate.ts'
 import { runSchedule } from '../explore/run.ts'
@@ -11,6 +12,8 @@ import type { Part } from '../simulator/index.ts'
 const DURATION_S = 5
 /** Every gallery bug is found well within this many seeds. */
 const MAX_SEEDS = 10_000
+/** Several seconds of work. */
+const SEEDS_PER_PROGRESS_LINE = 500
 /** The shrinking budget, in events. It amounts to a few seconds. */
 const MAX_SHRINK_EVENTS = 1_000_000
 
@@ -39,6 +42,9 @@ export async function findFailingRun(
     mayHoldRequests,
   }
   for (let seed = firstSeed; seed < firstSeed + MAX_SEEDS; seed += 1) {
+    const tried = seed - firstSeed
+    if (tried > 0 && tried % SEEDS_PER_PROGRESS_LINE === 0)
+      printError(`  tried ${tried} of up to ${MAX_SEEDS} seeds …`)
     const schedule = generateSchedule(seed, options, part)
     const { violation } = await runSchedule(part, schedule)
     if (!violation || violation.invariant !== (invariant ?? violation.invariant))
