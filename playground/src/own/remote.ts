@@ -26,8 +26,7 @@ export interface WorkerPort {
 }
 
 type WorkerResult =
-  | Exclude<WorkerReply, { kind: 'works' }>
-  | { readonly kind: 'stopped' }
+  Exclude<WorkerReply, { kind: 'works' }> | { readonly kind: 'stopped' }
 
 /** Talks to one worker at a time, and terminates it if it stops responding. */
 export class WorkerClient {

@@ -15,8 +15,7 @@ const SLICE_LENGTH = 32_000
 
 /** A command's encoded result, or why it has none. */
 export type Outcome =
-  | { readonly result: string }
-  | { readonly error: string; readonly hasThrown?: true }
+  { readonly result: string } | { readonly error: string; readonly hasThrown?: true }
 
 /** A read that returns nothing, once the state includes every earlier command. */
 export const READ_BARRIER: Read = { op: 'get', key: 'barrier' }

@@ -72,8 +72,7 @@ export interface ServerDependencies {
 
 /** An operator's request to add or remove a server, by ID. */
 export type MembershipChangeRequest =
-  | { readonly add: number }
-  | { readonly remove: number }
+  { readonly add: number } | { readonly remove: number }
 
 interface MembershipAdapter<S> {
   /**

@@ -65,7 +65,6 @@ export async function open(
 }
 
 /** An element's visible text. */
-// biome-ignore lint/performance/useDomNodeTextContent: hidden text must be excluded
 export const textOf = (element: Locator) => element.innerText()
 export const rowsOf = (page: Page) => page.locator('.row')
 export const selectedRow = (page: Page) => page.locator('.row[aria-selected=true]')

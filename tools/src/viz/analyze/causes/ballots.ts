@@ -3,12 +3,7 @@ import type { LogLine } from '../findings.ts'
 import { type Cause, joinCauses } from './explainer.ts'
 
 type RequestOutcome =
-  | 'pending'
-  | 'lost'
-  | 'rejected'
-  | 'replyLost'
-  | 'unanswered'
-  | 'granted'
+  'pending' | 'lost' | 'rejected' | 'replyLost' | 'unanswered' | 'granted'
 
 interface Request {
   readonly candidate: number

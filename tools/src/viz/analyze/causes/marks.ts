@@ -4,13 +4,7 @@ import { type LogLine, loggedTime } from '../findings.ts'
 
 /** `heard` stands for a run of requests from `peer`. */
 export type MarkKind =
-  | ClueKind
-  | 'start'
-  | 'candidate'
-  | 'leader'
-  | 'follower'
-  | 'stopped'
-  | 'heard'
+  ClueKind | 'start' | 'candidate' | 'leader' | 'follower' | 'stopped' | 'heard'
 
 export interface Mark {
   kind: MarkKind
