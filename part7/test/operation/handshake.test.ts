@@ -2,7 +2,7 @@
 // @module-tag slow
 import { once } from 'node:events'
 import { createServer as createHttp2Server } from 'node:http2'
-import { createServer, type Server } from 'node:net'
+import { createServer, type Server, Socket } from 'node:net'
 import { promisify } from 'node:util'
 import * as grpc from '@grpc/grpc-js'
 import { expect, onTestFinished, test, vi } from 'vitest'
@@ -52,4 +52,23 @@ test('a connection outlives the time limit of its handshake', async () => {
   for (const [callback] of due) callback()
   const [session] = await connected
   await expect(promisify(session.ping).call(session)).resolves.toBeTypeOf('number')
+})
+
+test('connections are left alone if the private hook has changed', async () => {
+  vi.useFakeTimers()
+  onTestFinished(() => void vi.useRealTimers())
+  function limited<T>(credentials: T): T {
+    limitHandshakes(credentials as grpc.ChannelCredentials, 1)
+    return credentials
+  }
+  const hooked = <T>(connector: T) =>
+    limited({ _createSecureConnector: () => connector })._createSecureConnector()
+  expect(limited({})).toEqual({})
+  expect(hooked({})).toEqual({})
+  const socket = new Socket()
+  const { connect } = hooked({ connect: async (stream: unknown) => ({ stream }) })
+  for (const stream of [socket, { socket }])
+    expect(await connect(stream)).toEqual({ stream })
+  vi.runAllTimers()
+  expect(socket.destroyed).toBe(false)
 })
