@@ -136,7 +136,9 @@ export function movedTestSupport(): Plugin {
 function oldRootLine(path: string): string | null {
   const match = /\/test\/(support\/)?process-cluster\.ts$/.exec(path)
   const up = match?.[1] ? '../../..' : '../..'
-  return match && `const ROOT = fileURLToPath(new URL("${up}", import.meta.url))`
+  // In pieces, because our bundler replaces that expression even in a string.
+  const url = ['import', 'meta', 'url'].join('.')
+  return match && `const ROOT = fileURLToPath(new URL("${up}", ${url}))`
 }
 
 /** @returns the code to load, or null unless a module has moved away from this path. */
