@@ -1,6 +1,7 @@
 /** Finds the helpers and fields that a student has added to the ones we provide. */
 import { join } from 'node:path'
 import { readText } from '../cli/read-text.ts'
+import { isWritten } from '../exercise/bodies.ts'
 import {
   type Declaration,
   leafDeclarations,
@@ -61,6 +62,24 @@ export function addedCodeUsedBy(
     helpers: names.filter((name) => name !== 'constructor'),
     hasFields: usedAdditions.some(isField),
   }
+}
+
+/** Whether nothing calls a private stub, though the student has dealt with a caller of ours. */
+export function isUnusedStub(
+  { root, part, folder }: ExerciseLocation,
+  symbol: string,
+): boolean {
+  const studentCode = declarationsIn(folder, translatorFor(folder).upgrade)
+  const stubs = studentCode.filter(({ text }) => !isWritten(text))
+  const stub = stubs.find(({ name }) => name === parseSymbol(symbol).name)
+  if (!stub?.text.trimStart().startsWith('private ')) return false
+  const isFinishedCaller = (code: Code): boolean =>
+    membersUsedBy(code).includes(stub.name) &&
+    !stubs.some(({ name }) => name === code.name)
+  return (
+    !studentCode.some((code) => membersUsedBy(code).includes(stub.name)) &&
+    declarationsIn(join(root, part)).some(isFinishedCaller)
+  )
 }
 
 function declarationsIn(

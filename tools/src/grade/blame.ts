@@ -88,6 +88,8 @@ export async function hintFor(
 ): Promise<BugHint | null> {
   const directHint = findHint(trials.location, suspects, symptom)
   if (!directHint || (directHint.description !== null && !isVague)) return directHint
+  // The test's name states the requirement, and another test may be about another bug.
+  if (!isVague && directHint.isForRequirement) return directHint
   return withRuleTests(trials, fromSolution, async (ruleTrials, failures) => {
     if (failures.length === 0) return directHint
     const names = failures.map(({ name }) => name)
@@ -99,9 +101,10 @@ export async function hintFor(
     if (patchedRun.kind === 'stopped') return directHint
     const hints = failures
       .filter(({ name }) => !patchedRun.failures.some((each) => each.name === name))
-      .map(({ name, errors: [error] }) =>
-        findHint(trials.location, suspects, { name, error }),
-      )
+      .map(({ name, errors: [error] }) => {
+        const hint = findHint(trials.location, suspects, { name, error })
+        return hint && { ...hint, otherTest: name }
+      })
     return hints.find((hint) => hint?.description) ?? directHint
   })
 }
