@@ -61,7 +61,7 @@ const REFERENCE = [
   { text: 'Start-up and restore internals', link: '/start-up' },
   { text: 'Benchmarks', link: '/measured' },
   { text: 'Compatibility', link: '/compatibility' },
-  { text: 'Comparison with the Go original', link: '/go' },
+  { text: 'Reading beside the Go original', link: '/go' },
 ]
 
 const generatedPages = new GeneratedPages()

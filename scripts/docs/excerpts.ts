@@ -14,7 +14,7 @@
  * test, put its name in single quotes.
  */
 import { isUtf8 } from 'node:buffer'
-import { readFileSync, statSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join, posix, relative } from 'node:path'
 import { createProgram } from '../../tools/src/cli/command.ts'
 import { runMain } from '../../tools/src/cli/exit.ts'
@@ -27,6 +27,7 @@ import {
   UnclosedBlockError,
 } from '../../tools/src/markdown/read.ts'
 import { findDefinitions } from '../../tools/src/source/definitions.ts'
+import { fillGoPage, GO_PAGE } from './go-page.ts'
 
 /** Enough for a whole method, and still readable without scrolling. */
 const MAX_LINES = 22
@@ -224,11 +225,25 @@ function fillFile(root: string, file: string): FillResult {
   const bytes = readFileSync(join(root, file))
   const text = bytes.toString('utf8')
   const pathToRoot = relative(dirname(file), '.')
+  if (isUtf8(bytes) && file === GO_PAGE) return fillCompanion(root, text)
   if (isUtf8(bytes))
     return fillExcerpts(text, (source) => readSource(root, source), pathToRoot)
   const line = text.slice(0, text.indexOf('\ufffd')).split('\n').length
   const problems = [`${line}: is not UTF-8; save the file in that encoding`]
   return { text, differences: [], problems }
+}
+
+function fillCompanion(root: string, page: string): FillResult {
+  const read = (file: string): string => readSource(root, file)
+  // A missing file is reported along with the link to it.
+  const { text, problems } = fillGoPage(page, (file) =>
+    existsSync(join(root, file)) ? read(file) : '',
+  )
+  if (problems.length > 0) return { text: page, differences: [], problems }
+  const filled = fillExcerpts(text, read)
+  return text === page
+    ? filled
+    : { ...filled, differences: ['1: has outdated links or test names'] }
 }
 
 function readSource(root: string, file: string): string {
