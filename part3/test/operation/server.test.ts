@@ -2,10 +2,10 @@
 /** The Server on real sockets. RAFT_NETWORK=grpc runs the scenarios on them too. */
 import { connect as connectSocket, createServer } from 'node:net'
 import { pino } from 'pino'
+import { Link } from 'tools/bench/link'
 import { freeAddress, waitUntilReleased } from 'tools/processes/ports'
 import { realClock, silentLogger } from 'tools/simulator'
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
-import { Link } from '../../../tools/bench/link.ts'
 import { type Carry, Server, type ServerOptions } from '../../src/server.ts'
 import { MemoryStorage } from '../../src/storage.ts'
 

@@ -2,6 +2,7 @@
 import { type ChildProcess, fork, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
+import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -10,11 +11,8 @@ import type { AppliedEntry, Report } from '../../src/raft.ts'
 import type { IpcRequest, IpcResponse, ProcessMethods, ReadyMessage } from './process.ts'
 
 const SERVER_SCRIPT = fileURLToPath(new URL('process.ts', import.meta.url))
-const ROOT = fileURLToPath(new URL('../../../', import.meta.url))
 /** Bundles the program into one file, which more than halves its startup time. */
-const START_SCRIPT = fileURLToPath(
-  new URL('../../../tools/bin/start.js', import.meta.url),
-)
+const START_SCRIPT = createRequire(import.meta.url).resolve('tools/bin/start')
 
 /** How often and for how long `eventually` polls. */
 const POLL_INTERVAL_MS = 5
@@ -143,7 +141,6 @@ function launch(launchOptions: LaunchOptions): ChildProcess {
   const args = [SERVER_SCRIPT, String(id), file, address, String(timeoutScale)]
   if (fileLimitKiB === undefined) {
     return fork(START_SCRIPT, args, {
-      cwd: ROOT,
       execArgv: [...nodeOptions],
       silent: true,
     })
@@ -153,7 +150,6 @@ function launch(launchOptions: LaunchOptions): ChildProcess {
   const command = `ulimit -f ${fileLimitKiB}; exec "$0" "$@"`
   const nodeCommand = [process.execPath, ...nodeOptions, START_SCRIPT, ...args]
   return spawn('bash', ['-c', command, ...nodeCommand], {
-    cwd: ROOT,
     env,
     stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
   })

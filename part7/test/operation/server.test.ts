@@ -7,10 +7,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import zlib from 'node:zlib'
 import { pino } from 'pino'
+import { Link } from 'tools/bench/link'
 import { freeAddress, waitUntilReleased } from 'tools/processes/ports'
 import { realClock, silentLogger } from 'tools/simulator'
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
-import { Link } from '../../../tools/bench/link.ts'
 import type { Peer } from '../../src/raft.ts'
 import {
   type Carry,

@@ -1,5 +1,5 @@
 /** Everything in an exercise besides `src`: its tests, configuration and README. */
-import { cpSync, existsSync, readFileSync, realpathSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { fixTestImports } from '../parts/copy.ts'
 import { linkPackages } from '../parts/packages.ts'
@@ -14,7 +14,7 @@ export function addSupportFiles(root: string, part: string, folder: string): voi
   const source = join(root, part)
   const generated = {
     'package.json': packageJsonFor(source, root, folder),
-    'tsconfig.json': tsconfigFor(root, folder),
+    'tsconfig.json': tsconfigFor(source),
     'README.md': readmeFor(part, displayPath(root, folder), readPlan(root, part)),
   }
   for (const [name, text] of Object.entries(generated)) {
@@ -32,21 +32,18 @@ export function addSupportFiles(root: string, part: string, folder: string): voi
 /** Gives the folder a unique package name, so that editors treat it separately. */
 function packageJsonFor(source: string, root: string, folder: string): string {
   const fields = JSON.parse(readFileSync(join(source, 'package.json'), 'utf8'))
-  // The part's scripts only work from the part's own folder.
-  const { changes: _, scripts: __, ...others } = fields
+  const { changes: _, ...others } = fields
   const name = displayPath(root, folder).replaceAll('/', '-')
   return `${JSON.stringify({ ...others, name }, null, 2)}\n`
 }
 
 /** Allows unused names, since the code that will use them isn't written yet. */
-function tsconfigFor(root: string, folder: string): string {
-  const toRoot = relative(realpathSync(folder), realpathSync(root))
-  const config = {
-    extends: join(toRoot, 'tsconfig.json').replaceAll('\\', '/'),
-    compilerOptions: { noUnusedLocals: false, noUnusedParameters: false },
-    include: ['src', 'test'],
-    exclude: ['node_modules'],
-  }
+function tsconfigFor(source: string): string {
+  const config = JSON.parse(readFileSync(join(source, 'tsconfig.json'), 'utf8'))
+  Object.assign(config.compilerOptions, {
+    noUnusedLocals: false,
+    noUnusedParameters: false,
+  })
   return `${JSON.stringify(config, null, 2)}\n`
 }
 

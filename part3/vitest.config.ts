@@ -1,0 +1,3 @@
+import { partConfig } from 'tools/part-config'
+
+export default partConfig(import.meta.dirname)

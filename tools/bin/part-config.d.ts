@@ -1,0 +1,1 @@
+export { partConfig } from '../src/dotest/part-config.ts'
