@@ -18,6 +18,8 @@ export function partConfig(folder: string): ViteUserConfig {
     test: {
       ...options,
       name,
+      // Outside the repository, Vitest would find another lockfile and wipe the shared cache.
+      experimental: { fsModuleCache: false },
       setupFiles: [join(import.meta.dirname, 'setup.ts'), ...setupFiles],
       tags: [{ name: 'slow' }, { name: 'exhaustive' }, { name: 'real-time' }],
       ...(skipsSlowTests(folder) && { tagsFilter: ['!slow'] }),

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { ROOT } from '../../src/cli/root.ts'
 import { partsWithExercise, readPlan, shortName } from '../../src/exercise/plan.ts'
-import { findHint } from '../../src/grade/hint.ts'
+import { findHint, findRequirement } from '../../src/grade/hint.ts'
 
 function hintFor(
   part: string,
@@ -20,7 +20,7 @@ function hintFor(
 }
 
 interface HintOptions {
-  error?: { name: string; message: string }
+  error?: { name: string; message: string; diff?: string }
 }
 
 test.each([
@@ -75,6 +75,45 @@ test('of several suspects, the one with a hint leads, and the rest are listed', 
   })
 })
 
+test('a requirement leads to its own section, whichever method has the code', () => {
+  expect(
+    hintFor('part2', ['sendHeartbeats'], 'a late rejection does not lower matchIndex'),
+  ).toMatchObject({
+    description: null,
+    read: { part: 'part2', chapter: 'Handling replies' },
+    reason: '',
+  })
+  const error = { name: 'AssertionError', message: '', diff: '+   "lastLogTerm": 3,' }
+  const hint = hintFor(
+    'part3',
+    ['startElection'],
+    'a candidate sends its last log index',
+    { error },
+  )
+  expect(hint?.description).toContain('term of the last entry')
+  expect(hint?.read?.chapter).toBe('The election restriction')
+})
+
+test('every rule test that parts 1 to 3 grade has a requirement', {
+  tags: 'slow',
+}, () => {
+  for (const part of ['part1', 'part2', 'part3']) {
+    const names = readPlan(ROOT, part)
+      .files.filter((file) => file.startsWith('test/rules'))
+      .flatMap(
+        (file) =>
+          readFileSync(join(ROOT, part, file), 'utf8').match(/(?<=^test\(')[^']+/gm) ??
+          [],
+      )
+    expect(names.length).toBeGreaterThan(20)
+    expect(
+      names.filter(
+        (name) => !findRequirement({ root: ROOT, part }, { name, error: undefined }),
+      ),
+    ).toEqual([])
+  }
+})
+
 const ON_CHANGE = 'src/service.ts#KeyValueService.onChange'
 const CHANGE = 'src/changes.ts#Changes.change'
 const TRACK_DEPARTING = 'src/changes.ts#Changes.trackDeparting'
@@ -97,8 +136,14 @@ test.each(partsWithExercise(ROOT))(
   '%s has every section that its hints name',
   (part) => {
     const text = readFileSync(join(ROOT, `docs/${part}.md`), 'utf8')
-    const missing = readPlan(ROOT, part)
-      .stages.flatMap(({ write, topics = [] }) => [...write, ...topics])
+    const { stages, mistakes = [], requirements = [] } = readPlan(ROOT, part)
+    const missing = stages
+      .flatMap(({ write, topics = [] }) => [
+        ...write,
+        ...topics,
+        ...mistakes,
+        ...requirements,
+      ])
       .filter(({ chapter }) => chapter && !text.includes(`# ${chapter}\n`))
     expect(missing).toEqual([])
   },

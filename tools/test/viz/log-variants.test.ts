@@ -273,6 +273,8 @@ test.each([
   ['<!doctype html>\n<title>a test</title>', 'it is an HTML page; open it in a browser'],
   ['{"type":"invoke","process":0,"f":"get"}', 'try npm run linearizable'],
   [JSON.stringify({ part: 'part1', foundWithSeed: 3 }, null, 2), 'explore -- --replay'],
+  ['\u001b[1m RUN \u001b[22m v4.1.12 /raft\n', './dotest.sh'],
+  [' Test Files  1 passed (1)\n', './dotest.sh'],
   ['Dear all,\n', 'it begins with "Dear all,"'],
 ])('the message for %j names the kind of file and what to do', async (text, advice) => {
   await expect(write(text)).rejects.toThrow(advice)
