@@ -4,6 +4,7 @@ import { readText } from '../cli/read-text.ts'
 import { isWritten } from '../exercise/bodies.ts'
 import {
   type Declaration,
+  fingerprintOf,
   leafDeclarations,
   memberName,
   membersUsedBy,
@@ -24,6 +25,8 @@ export interface ExerciseLocation {
 export interface AddedCode {
   /** The added functions that a method calls, or shares an added field with. */
   readonly helpers: readonly string[]
+  /** The student's versions of our methods that those helpers call, and our method doesn't. */
+  readonly callees: readonly string[]
   /** Whether the method or those helpers use an added field. */
   readonly hasFields: boolean
 }
@@ -40,7 +43,8 @@ export function addedCodeUsedBy(
   symbol: string,
 ): AddedCode {
   const studentCode = declarationsIn(folder, translatorFor(folder).upgrade)
-  const solutionNames = new Set(declarationsIn(join(root, part)).map(({ name }) => name))
+  const solution = declarationsIn(join(root, part))
+  const solutionNames = new Set(solution.map(({ name }) => name))
   // An exercise leaves these out, so they are the student's.
   for (const helper of helperOwners(root, part).keys())
     solutionNames.delete(parseSymbol(helper).name)
@@ -58,7 +62,22 @@ export function addedCodeUsedBy(
   }
   const usedAdditions = [...reachable].filter((code) => added.includes(code))
   const names = usedAdditions.filter(isFunction).map(({ name }) => memberName(name))
+  const ours = solution.find(({ name }) => name === parseSymbol(symbol).name)
+  const callees = studentCode
+    .filter((code) =>
+      usedAdditions.some((helper) => membersUsedBy(helper).includes(code.name)),
+    )
+    .filter((code) => isFunction(code) && isWritten(code.text) && !reachable.has(code))
+    .filter((code) => !(ours && uses(ours, code)))
+    .filter(
+      (code) =>
+        !solution.some(
+          ({ name, text }) =>
+            name === code.name && fingerprintOf(text) === fingerprintOf(code.text),
+        ),
+    )
   return {
+    callees: callees.map(({ name }) => memberName(name)),
     helpers: names.filter((name) => name !== 'constructor'),
     hasFields: usedAdditions.some(isField),
   }

@@ -239,3 +239,17 @@ test.each([
   expect(text).not.toContain('#double')
   expect(text).toContain('private total')
 })
+
+test('a TODO does not show our version of a deleted helper that is a stub again', () => {
+  const withHelper = (body: string) =>
+    `class A {\n  run() {\n    this.send()\n  }\n  private send() {\n    ${body}\n  }\n}\n`
+  const { text } = carryFile({
+    file: 'a.ts',
+    own: 'class A {\n  run() {\n    mine()\n  }\n}\n',
+    before: withHelper('old()'),
+    after: withHelper('solution()'),
+    exercise: withHelper("throw new Error('not yet: send (5.3)')"),
+  })
+  expect(text).toContain('not yet: send')
+  expect(text).not.toContain('solution')
+})

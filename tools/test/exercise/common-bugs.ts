@@ -69,6 +69,13 @@ function bugFromEdit(
 
 const HANDWRITTEN_BUGS = [
   bugFromEdit(
+    'every new term restarts the timer',
+    ...(['part1', ['Stepping down']] as const),
+    quote('part1', 'if (!wasLeader) return'),
+    '',
+    /must keep running when it sees a higher term/,
+  ),
+  bugFromEdit(
     'a stale heartbeat resets the timer',
     ...(['part1', ['Heartbeats']] as const),
     quote('part1', '// A term has at most one leader'),

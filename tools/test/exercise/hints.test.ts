@@ -5,6 +5,8 @@ import { expect, test } from 'vitest'
 import { ROOT } from '../../src/cli/root.ts'
 import { partsWithExercise, readPlan, shortName } from '../../src/exercise/plan.ts'
 import { findHint, findRequirement } from '../../src/grade/hint.ts'
+import { quote } from '../quote.ts'
+import { copySolution, replaceInFile } from './copy.ts'
 
 function hintFor(
   part: string,
@@ -112,6 +114,23 @@ test('every rule test that parts 1 to 3 grade has a requirement', {
       ),
     ).toEqual([])
   }
+})
+
+test('a method that only the suspect’s helper calls is listed, if it was edited', () => {
+  const folder = copySolution('part1')
+  const edit = (from: string, to: string) =>
+    replaceInFile(folder, 'src/raft.ts', from, to)
+  const location = { root: ROOT, part: 'part1', exercise: 'part1', folder }
+  const suspects = ['src/raft.ts#ConsensusModule.countVotes']
+  const related = () =>
+    findHint(location, suspects, { name: '', error: undefined })?.related
+  edit(
+    quote('part1', 'this.becomeLeader()'),
+    'this.win() }\nwin() { this.sendHeartbeats()',
+  )
+  expect(related()).toEqual(['win'])
+  edit(quote('part1', 'this.timing.heartbeatInterval'), '50')
+  expect(related()).toEqual(['win', 'sendHeartbeats'])
 })
 
 const ON_CHANGE = 'src/service.ts#KeyValueService.onChange'
