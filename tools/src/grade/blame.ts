@@ -88,8 +88,6 @@ export async function hintFor(
 ): Promise<BugHint | null> {
   const directHint = findHint(trials.location, suspects, symptom)
   if (!directHint || (directHint.description !== null && !isVague)) return directHint
-  // The test's name states the requirement, and another test may be about another bug.
-  if (!isVague && directHint.isForRequirement) return directHint
   return withRuleTests(trials, fromSolution, async (ruleTrials, failures) => {
     if (failures.length === 0) return directHint
     const names = failures.map(({ name }) => name)
@@ -103,9 +101,15 @@ export async function hintFor(
       .filter(({ name }) => !patchedRun.failures.some((each) => each.name === name))
       .map(({ name, errors: [error] }) => {
         const hint = findHint(trials.location, suspects, { name, error })
-        return hint && { ...hint, otherTest: name }
+        return hint && { hint, name }
       })
-    return hints.find((hint) => hint?.description) ?? directHint
+    const other = hints.find((each) => each?.hint.description)
+    if (!other) return directHint
+    const { hint, name } = other
+    // The other test may be about another bug, so a known requirement comes first.
+    return !isVague && directHint.isForRequirement
+      ? { ...directHint, note: `This code also fails “${name}”: ${hint.description}.` }
+      : { ...hint, note: `The advice comes from “${name}”, which this code fails too.` }
   })
 }
 
