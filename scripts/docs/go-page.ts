@@ -4,11 +4,11 @@ import { type Definition, findDefinitions } from '../../tools/src/source/definit
 
 export const GO_PAGE = 'docs/go.md'
 
-const TEST_TABLE = /^(\| Go test in part (\d) \|.*\n.*\n)(?:\|.*\n)*/gm
+const TEST_LIST = /^(### Tests in part (\d)\n\n)(?:- .*\n)*/gm
 /** A link to a line, whose text names the definition or the member there. */
 const CODE_LINK = /\[`([\w.]+)`\]\(\.\.\/(\S+?)#L\d+\)/g
 
-/** Fills the tables of tests, and moves each link to the line of its definition. */
+/** Fills the lists of tests, and moves each link to the line of its definition. */
 export function fillGoPage(
   page: string,
   readSource: (file: string) => string,
@@ -25,7 +25,7 @@ export function fillGoPage(
     GO_TESTS.filter((test) => test.part === part).map(({ goName, name, file }) => {
       // A name that a loop generates has no line of its own.
       const line = lineOf(`${part}/${file}`, `'${name}'`)
-      return `| \`${goName}\` | [${name}](../${part}/${file}${line ? `#L${line}` : ''}) |\n`
+      return `- \`${goName}\`: [${name}](../${part}/${file}${line ? `#L${line}` : ''})\n`
     })
   const problems: string[] = []
   const text = page
@@ -37,6 +37,6 @@ export function fillGoPage(
       )
       return link
     })
-    .replaceAll(TEST_TABLE, (_, head, number) => head + rowsOf(`part${number}`).join(''))
+    .replaceAll(TEST_LIST, (_, head, number) => head + rowsOf(`part${number}`).join(''))
   return { text, problems }
 }

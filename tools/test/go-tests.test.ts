@@ -67,7 +67,7 @@ test('the page lists the table, and links to the current lines', {
   tags: 'slow',
 }, () => {
   const text = read(GO_PAGE)
-  const stale = text.replaceAll(/#L\d+/g, '#L1').replaceAll(/^\| `Test.*\n/gm, '')
+  const stale = text.replaceAll(/#L\d+/g, '#L1').replaceAll(/^- `Test.*\n/gm, '')
   expect(fillGoPage(stale, read)).toEqual({ text, problems: [] })
   expect(fillGoPage('[`gone`](../part1/src/raft.ts#L1)', read).problems).toEqual([
     '1: part1/src/raft.ts has no gone',
