@@ -1,6 +1,7 @@
 /** Everything in an exercise besides `src`: its tests, configuration and README. */
 import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
+import { ROOT } from '../cli/root.ts'
 import { fixTestImports } from '../parts/copy.ts'
 import { linkPackages } from '../parts/packages.ts'
 import { type ExercisePlan, parseSymbol, readPlan, shortName } from './plan.ts'
@@ -14,7 +15,7 @@ export function addSupportFiles(root: string, part: string, folder: string): voi
   const source = join(root, part)
   const generated = {
     'package.json': packageJsonFor(source, root, folder),
-    'tsconfig.json': tsconfigFor(source),
+    'tsconfig.json': exerciseTsconfig(),
     'README.md': readmeFor(part, displayPath(root, folder), readPlan(root, part)),
   }
   for (const [name, text] of Object.entries(generated)) {
@@ -38,12 +39,16 @@ function packageJsonFor(source: string, root: string, folder: string): string {
 }
 
 /** Allows unused names, since the code that will use them isn't written yet. */
-function tsconfigFor(source: string): string {
-  const config = JSON.parse(readFileSync(join(source, 'tsconfig.json'), 'utf8'))
-  Object.assign(config.compilerOptions, {
-    noUnusedLocals: false,
-    noUnusedParameters: false,
-  })
+function exerciseTsconfig(): string {
+  // A part that a reader added may have no tsconfig.json of its own.
+  const { compilerOptions } = JSON.parse(
+    readFileSync(join(ROOT, 'tsconfig.json'), 'utf8'),
+  )
+  const { paths: _, ...options } = compilerOptions
+  const config = {
+    compilerOptions: { ...options, noUnusedLocals: false, noUnusedParameters: false },
+    include: ['src', 'test'],
+  }
   return `${JSON.stringify(config, null, 2)}\n`
 }
 
