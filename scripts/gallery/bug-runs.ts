@@ -15,6 +15,7 @@ import { createServer } from 'vite'
 import { runMain, UsageError } from '../../tools/src/cli/exit.ts'
 import { printError, printLine } from '../../tools/src/cli/print.ts'
 import { ROOT } from '../../tools/src/cli/root.ts'
+import { unbroken } from '../../tools/src/cli/wrap.ts'
 import type { FailingCase } from '../../tools/src/explore/case.ts'
 import { loadPart } from '../../tools/src/explore/load.ts'
 import { runSchedule } from '../../tools/src/explore/run.ts'
@@ -102,11 +103,12 @@ async function update(bug: GalleryBug, playground: Playground): Promise<string |
   const replayedShortest = shortest && (await replay(shortest, buggy))
   const isShortestCurrent = isDeepStrictEqual(replayedShortest, shortest)
   if (isRunCurrent && isShortestCurrent) return null
-  if (options.check) return `a stored run is out of date; run npm run mistake-runs`
+  if (options.check)
+    return `a stored run is out of date; run ${unbroken('npm run mistake-runs')}`
   printLine(`refreshing the stored runs of ${name} …`)
   const notFound = (invariant = 'an invariant'): string =>
     `found no run that violates ${invariant}; if the edit masks this bug, ` +
-    `update tools/gallery/${name}.diff and run npm run mistake-runs`
+    `update tools/gallery/${name}.diff and run ${unbroken('npm run mistake-runs')}`
   if (!isRunCurrent) {
     const invariant = run?.invariant ?? stored?.violation.invariant
     const timeoutMs = 1_000 * Number(options.seconds)

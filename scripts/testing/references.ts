@@ -16,6 +16,7 @@ import {
 } from '../../tools/src/checks/quotes.ts'
 import { printError, printLine } from '../../tools/src/cli/print.ts'
 import { ROOT } from '../../tools/src/cli/root.ts'
+import { unbroken } from '../../tools/src/cli/wrap.ts'
 import { loadPart } from '../../tools/src/explore/load.ts'
 import { applyChange, changeBlocks } from '../../tools/src/markdown/changes.ts'
 import { markdownFiles } from '../../tools/src/markdown/files.ts'
@@ -29,7 +30,7 @@ import { listFilesRecursively } from '../../tools/src/parts/files.ts'
 import { listParts } from '../../tools/src/parts/find.ts'
 import { RULE_NAMES } from '../../tools/src/testlog/rules.ts'
 
-const PROPAGATE = 'run npm run propagate'
+const PROPAGATE = unbroken('run npm run propagate')
 
 const CHECKLIST = `The model checker restores it by copying its fields, so make sure that it
     - keeps all state in ordinary fields, not in closures, #private fields or the module,

@@ -6,7 +6,7 @@ import type { Command } from 'commander'
 import { ServerProcessError } from '../../part3/test/support/process-cluster.ts'
 import { onExit, redirectTempDir } from '../src/cli/cleanup.ts'
 import { integerOption } from '../src/cli/command.ts'
-import { printError, printLine } from '../src/cli/print.ts'
+import { printError, printVerbatim } from '../src/cli/print.ts'
 import { showProgress } from '../src/cli/progress.ts'
 
 /** A benchmark couldn't complete its measurement. */
@@ -45,13 +45,17 @@ export function benchmark<Options, Results>({
 }: Benchmark<Options, Results>): BenchmarkMain {
   const run = async (parsed: Options & { readonly json: boolean }) => {
     cleanUpOnExit()
-    const progress = await showProgress('{bar} {what}', steps(parsed))
+    let currentStep = ''
+    const progress = await showProgress(steps(parsed), () => currentStep)
     let doneSteps = 0
     const results = await measure(parsed, (label, count = 1) => {
-      progress.update(doneSteps, { what: label })
+      currentStep = label
+      progress.update(doneSteps)
       doneSteps += count
     }).finally(progress.stop)
-    printLine(parsed.json ? JSON.stringify(results, null, 2) : describe(results, parsed))
+    printVerbatim(
+      parsed.json ? JSON.stringify(results, null, 2) : describe(results, parsed),
+    )
   }
   return async (command, args) => {
     options(command)

@@ -103,7 +103,9 @@ test('newlines and control characters are escaped', () => {
 test('each role has its own color, and color does not change the text', () => {
   const roles = ['Follower', 'Candidate', 'Leader', 'Dead'] as const
   const colored = roles.map((role) => prettyLine({ ...LINE, role }, { color: true }))
-  const codes = colored.map((text) => text.match(/\p{Cc}\[\d+m(?=(Fo|Ca|Le|De))/u)?.[0])
+  const codes = colored.map(
+    (text) => text.match(/\p{Cc}\[[\d;]+m(?=(Fo|Ca|Le|De))/u)?.[0],
+  )
   expect(new Set(codes).size).toBe(4)
   expect(codes).not.toContain(undefined)
   expect(stripVTControlCharacters(prettyLine(LINE, { color: true }))).toBe(

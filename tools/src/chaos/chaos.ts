@@ -7,7 +7,7 @@ import { join, relative } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { writeFileAtomic } from '../cli/atomic-write.ts'
 import { openPage } from '../cli/open.ts'
-import { printLine } from '../cli/print.ts'
+import { printLine, printVerbatim } from '../cli/print.ts'
 import { showProgress } from '../cli/progress.ts'
 import { explainCheckResult } from '../histories/explain.ts'
 import { Cluster } from '../processes/cluster.ts'
@@ -131,10 +131,14 @@ export class ChaosRun {
     const nextStream = randomStreams(options.seed)
     const endsAt = performance.now() + options.minutes * 60_000
     const totalSeconds = Math.ceil(options.minutes * 60)
-    const progress = await showProgress(
-      '{bar} {value}/{total} s, {done} done',
-      totalSeconds,
-    )
+    const progress = await showProgress(totalSeconds, ({ done: seconds }) => {
+      const done = this.rows.reduce((sum, row) => sum + row.done, 0)
+      return `${seconds} of ${totalSeconds} s, ${done} operations checked`
+    })
+    const timer = setInterval(() => {
+      const secondsLeft = Math.max(0, (endsAt - performance.now()) / 1000)
+      progress.update(Math.round(totalSeconds - secondsLeft))
+    }, 1000)
     try {
       for (let roundNumber = 1; performance.now() < endsAt; roundNumber += 1) {
         if (roundNumber > 1) this.rotateLog(cluster, roundNumber)
@@ -151,17 +155,9 @@ export class ChaosRun {
         })
         const summary = summarizeRound(round)
         this.rows.push(summary)
-        const done = this.rows.reduce((sum, { done }) => sum + done, 0)
-        progress.update(
-          totalSeconds - Math.max(0, (endsAt - performance.now()) / 1000),
-          {
-            done,
-          },
-        )
         const exitCode = this.exitCodeFor(round)
-        if (options.json) printLine(JSON.stringify(summary))
+        if (options.json) printVerbatim(JSON.stringify(summary))
         if (exitCode === 0) continue
-        progress.stop()
         await this.writeOutput('processes.txt', cluster.describeProcesses())
         await cluster.close()
         cluster.copyDisks()
@@ -169,6 +165,7 @@ export class ChaosRun {
         return exitCode
       }
     } finally {
+      clearInterval(timer)
       progress.stop()
     }
     return this.reportSuccess()
@@ -225,12 +222,12 @@ export class ChaosRun {
     for (const text of problems) printLine(`  ${text}`)
     if (found.verdict === 'not linearizable')
       for (const line of explainCheckResult(found)) printLine(`  ${line}`)
-    printLine(`\nhistory diagram   ${diagram}`)
+    printVerbatim(`\nhistory diagram   ${diagram}`)
     for (const { file } of pages)
-      printLine(`timeline          ${pathToFileURL(file).href}`)
-    printLine(`history           ${relative('', historyFile)}`)
-    printLine(`all files         ${folder}`)
-    printLine(`rerun with        ${this.rerunCommand}`)
+      printVerbatim(`timeline          ${pathToFileURL(file).href}`)
+    printVerbatim(`history           ${relative('', historyFile)}`)
+    printVerbatim(`all files         ${folder}`)
+    printVerbatim(`rerun with        ${this.rerunCommand}`)
     if (options.open) await openPage(diagram)
   }
 

@@ -1,5 +1,5 @@
 /** Splits a chaos run into shards for several machines, and merges their results. */
-import { colorize, printLine } from '../cli/print.ts'
+import { colorize, printLine, printVerbatim } from '../cli/print.ts'
 import { mergeShards, type ShardOptions, saveShard } from '../cli/shard.ts'
 import type { Outcome } from '../testlog/event.ts'
 import type { RoundResult } from './round.ts'
@@ -74,7 +74,7 @@ export function mergeShardResults(files: readonly string[], isJson: boolean): nu
   )
   for (const result of found) {
     const { seed, rows } = result
-    if (isJson) for (const row of rows) printLine(JSON.stringify({ seed, ...row }))
+    if (isJson) for (const row of rows) printVerbatim(JSON.stringify({ seed, ...row }))
     else printLine(formatRunSummary(asked.part, result))
   }
   const codes = found.map(({ exitCode }) => exitCode)

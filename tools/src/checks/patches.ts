@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { applyPatch } from 'diff'
+import { unbroken } from '../cli/wrap.ts'
 import { applies, readPatchFiles } from '../parts/patches.ts'
 import { findBindings } from '../source/bindings.ts'
 
@@ -10,7 +11,7 @@ export function stalePatches(root: string): string[] {
   return readPatchFiles(root).flatMap((patchFile) => {
     const { file, patches } = patchFile
     if (!applies(root, patchFile))
-      return `${file} no longer applies; run npm run propagate`
+      return `${file} no longer applies; run ${unbroken('npm run propagate')}`
     return patches.flatMap((patch) => {
       const path = patch.oldFileName ?? ''
       const source = readFileSync(join(root, path), 'utf8')
@@ -20,7 +21,7 @@ export function stalePatches(root: string): string[] {
         .filter((name) => !known.has(name) && !(name in globalThis))
         .map(
           (name) =>
-            `${file} uses ${name}, which is gone; run npm run propagate, or edit it`,
+            `${file} uses ${name}, which is gone; run ${unbroken('npm run propagate')}, or edit it`,
         )
     })
   })

@@ -3,6 +3,7 @@ import { Command, InvalidArgumentError } from 'commander'
 import type { InputLimits } from './input-limits.ts'
 import { describeIntegerRange, parseInteger } from './numbers.ts'
 import { printError } from './print.ts'
+import { unbroken } from './wrap.ts'
 
 /**
  * How the user invokes this program: its own name if it is installed as a command, and
@@ -19,7 +20,8 @@ export function invocationName(repoCommand: string): string {
 export function createProgram(name: string): Command {
   return new Command(name).exitOverride().configureOutput({
     outputError: (text) => {
-      printError(`${text.trim().replaceAll('\n', ' ')} (see ${name} --help)`)
+      const advice = unbroken(`(see ${name} --help)`)
+      printError(`${text.trim().replaceAll('\n', ' ')} ${advice}`)
     },
   })
 }

@@ -1,5 +1,6 @@
 import { fileURLToPath } from 'node:url'
 import { printError } from './print.ts'
+import { unbroken } from './wrap.ts'
 
 /** Opens a page in the browser, unless the machine is headless. */
 export async function openPage(url: string): Promise<void> {
@@ -26,6 +27,6 @@ export async function openInBrowser(url: string): Promise<void> {
   try {
     await open(target)
   } catch {
-    printError(`Could not start a browser. Open this page yourself: ${target}`)
+    printError(unbroken(`Could not start a browser. Open this page yourself: ${target}`))
   }
 }

@@ -1,17 +1,59 @@
-import { styleText } from 'node:util'
-
-type Style = Parameters<typeof styleText>[0]
+import { stripVTControlCharacters } from 'node:util'
+import { applyStyle, STYLE_CODE, type Style } from './styles.ts'
+import { wrapText } from './wrap.ts'
 
 /** Whether to color stdout. */
 export const useColor = supportsColor(process.stdout, process.env)
 
+/** The number of terminal rows that we have filled. */
+let rowCount = 0
+
+/** Prints text, which a terminal gets wrapped at words. */
 export function printLine(text: string): void {
-  process.stdout.write(`${escapeControls(text)}\n`)
+  write(process.stdout, fitToTerminal(text))
+}
+
+/** Prints text that wraps in its own column, to the right of the label. */
+export function printRow(label: string, text: string): void {
+  const column = stripVTControlCharacters(label).length
+  write(process.stdout, fitToTerminal(label + text, column))
+}
+
+/** Prints without wrapping: JSON, CSV, or a label with its path, link or command. */
+export function printVerbatim(text: string): void {
+  write(process.stdout, escapeControls(text))
 }
 
 /** Reports an error on stderr. */
-export function printError(text: string): void {
-  process.stderr.write(`${escapeControls(text)}\n`)
+export function printError(text: string, column?: number): void {
+  write(process.stderr, fitToTerminal(text, column, process.stderr))
+}
+
+/**
+ * Escapes the text, and wraps it if the stream is a terminal.
+ *
+ * @param column where the first line continues; by default, at its indentation.
+ */
+export function fitToTerminal(
+  text: string,
+  column?: number,
+  { columns }: NodeJS.WriteStream = process.stdout,
+): string {
+  const escaped = escapeControls(text)
+  return columns ? wrapText(escaped, columns, column) : escaped
+}
+
+/** @returns a function that counts the terminal rows printed since this call. */
+export function markScreen(): () => number {
+  const start = rowCount
+  return () => rowCount - start
+}
+
+function write(stream: NodeJS.WriteStream, text: string): void {
+  stream.write(`${text}\n`)
+  if (!stream.columns) return
+  for (const { length } of stripVTControlCharacters(text).split('\n'))
+    rowCount += Math.ceil(length / stream.columns) || 1
 }
 
 /**
@@ -28,15 +70,16 @@ function escapeControls(text: string): string {
 }
 
 /** The codes that `colorize` emits, control characters, and bidirectional overrides. */
-const CONTROL_SEQUENCES =
-  // biome-ignore lint/suspicious/noControlCharactersInRegex: matching them is the point
-  /\u001b\[(?:1|2|22|3\d|90)m|(?![\n\t])[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu
+const CONTROL_SEQUENCES = new RegExp(
+  String.raw`${STYLE_CODE}|(?![\n\t])[\p{Cc}\u202a-\u202e\u2066-\u2069]`,
+  'gu',
+)
 /** The start of Unicode's Control Pictures block. */
 const CONTROL_PICTURES_START = 0x2400
 
 /** Styles the text if stdout supports color. */
 export function colorize(style: Style, text: string): string {
-  return useColor ? styleText(style, text, { validateStream: false }) : text
+  return useColor ? applyStyle(style, text) : text
 }
 
 /** Colors the added and removed lines of a diff. */
@@ -49,7 +92,7 @@ function diffLineStyle(line: string): Style {
   if (line.startsWith('---') || line.startsWith('+++')) return 'bold'
   if (line.startsWith('@@')) return 'cyan'
   if (line.startsWith('-')) return 'red'
-  return line.startsWith('+') ? 'green' : 'reset'
+  return line.startsWith('+') ? 'green' : []
 }
 
 /** Whether to color a stream. NO_COLOR and FORCE_COLOR override TTY detection. */

@@ -7,7 +7,7 @@ import { createTempDir } from '../cli/cleanup.ts'
 import { createProgram, integerOption } from '../cli/command.ts'
 import { runMain, UsageError } from '../cli/exit.ts'
 import { openPage } from '../cli/open.ts'
-import { colorize, printError, printLine } from '../cli/print.ts'
+import { colorize, printError, printLine, printVerbatim } from '../cli/print.ts'
 import { checkPorts, type PortOptions, parsePort } from '../processes/port-options.ts'
 import { findServerProgram } from '../processes/program.ts'
 import type { MembershipView } from './membership.ts'
@@ -120,8 +120,8 @@ function printAddresses(
   for (const { id, address, pid } of servers) {
     printLine(`  ${id}  http://${address}  (pid ${pid})`)
   }
-  printLine(`try   curl -L -X PUT -d blue http://${servers[0]?.address}/kv/color`)
-  printLine(`page  ${colorize('bold', pageUrl)}`)
+  printVerbatim(`try   curl -L -X PUT -d blue http://${servers[0]?.address}/kv/color`)
+  printVerbatim(`page  ${colorize('bold', pageUrl)}`)
   printLine('Press Ctrl-C to stop.\n')
 }
 
@@ -150,8 +150,8 @@ function printText(notice: ClusterNotice): void {
       `round ${round}: ${verdict}, ${done} done, ${unknown} unknown, ${faults} faults`,
     )
   }
-  if (event === 'picture') printLine(`history diagram: ${notice.picture}`)
-  if (event === 'saved') printLine(`saved in ${notice.folder}`)
+  if (event === 'picture') printVerbatim(`history diagram: ${notice.picture}`)
+  if (event === 'saved') printVerbatim(`saved in ${notice.folder}`)
 }
 
 /** Waits for a signal to stop the command and everything it started. */

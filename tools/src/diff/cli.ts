@@ -7,7 +7,7 @@ import { writeFileAtomic } from '../cli/atomic-write.ts'
 import { createProgram } from '../cli/command.ts'
 import { runMain, UsageError } from '../cli/exit.ts'
 import { openPage } from '../cli/open.ts'
-import { printLine } from '../cli/print.ts'
+import { printLine, printVerbatim } from '../cli/print.ts'
 import { ROOT } from '../cli/root.ts'
 import { writableFolder } from '../cli/writable.ts'
 import { basePartName, listParts, resolvePart } from '../parts/find.ts'
@@ -74,7 +74,7 @@ async function main(): Promise<number> {
   await writePage(page, renderDiffPage(comparison, notes, passages))
   printSummary(comparison)
   const url = pathToFileURL(page).href
-  printLine(`page  ${url}`)
+  printVerbatim(`page  ${url}`)
   if (open) await openPage(url)
   return 0
 }

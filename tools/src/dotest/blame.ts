@@ -5,7 +5,7 @@
  * tutorial's own last commit. Renaming a method or field doesn't count as an edit.
  * `find-fix.ts` decides which swaps to try, and `trial-runner.ts` limits their time.
  */
-import { colorize, printLine } from '../cli/print.ts'
+import { colorize, fitToTerminal, printLine, printVerbatim } from '../cli/print.ts'
 import { shortName } from '../exercise/plan.ts'
 import { RELEASES } from '../exercise/released-versions.ts'
 import { sortByRelevance } from '../exercise/test-order.ts'
@@ -88,7 +88,7 @@ async function printFix(
     if (!(error instanceof CancelledError && runner.isOutOfTime)) throw error
     const received = lastTutorialCommit(root, part, RELEASES) ?? 'HEAD'
     const commit = received.slice(0, SHORT_COMMIT_LENGTH)
-    printLine(
+    printVerbatim(
       `The search ran out of time. To see your edits: git diff ${commit} ${part}`,
     )
     return null
@@ -139,7 +139,8 @@ function printRuleTests(failures: readonly TestFailure[], areFixed: boolean): vo
   printLine(`\nThese single-server tests ${verdict}, and may be easier to debug:`)
   // A test that never finished didn't get to check its rule.
   const sorted = failures.toSorted((a, b) => Number(isRunaway(a)) - Number(isRunaway(b)))
-  for (const { name } of sorted.slice(0, MAX_LISTED_TESTS)) printLine(`  ${name}`)
+  for (const { name } of sorted.slice(0, MAX_LISTED_TESTS))
+    printVerbatim(fitToTerminal(`  ${name}`, 4))
   const omittedCount = failures.length - MAX_LISTED_TESTS
   if (omittedCount > 0) printLine(`  and ${omittedCount} more`)
 }

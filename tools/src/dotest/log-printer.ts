@@ -1,5 +1,5 @@
 /** Prints a test log in the terminal: what changed, with the routine folded away. */
-import { colorize, printLine, useColor } from '../cli/print.ts'
+import { colorize, fitToTerminal, printVerbatim, useColor } from '../cli/print.ts'
 import { describeCommand } from '../testlog/command.ts'
 import {
   describeMembershipChange,
@@ -35,7 +35,7 @@ export type PrintMode = 'brief' | 'verbose' | 'piped' | 'stepping'
 
 export class LogPrinter {
   private readonly mode: PrintMode
-  private readonly limit = new FloodLimit(printLine)
+  private readonly limit = new FloodLimit(printVerbatim)
   /** The tests that have not ended. Their lines may be interleaved. */
   private readonly tests = new Map<string, TestPrinter>()
   private heading = ''
@@ -66,17 +66,19 @@ export class LogPrinter {
 
   finish(): void {
     this.flush()
-    this.limit.finish(
-      (count) =>
+    this.limit.finish((count) =>
+      fitToTerminal(
         `\n${INDENT}… ${count.toLocaleString('en')} lines are left out here. ` +
-        'To see them, add --verbose or open the timeline.\n',
+          'To see them, add --verbose or open the timeline.\n',
+      ),
     )
   }
 
   private begin(line: TestLogLine): TestPrinter {
-    const heading = `${colorize('bold', `${line.test}`)}\n${colorize('dim', COLUMN_HEADER)}`
+    const name = fitToTerminal(colorize('bold', `${line.test}`))
+    const heading = `${name}\n${colorize('dim', COLUMN_HEADER)}`
     const test = new TestPrinter(line, this.mode, (text, isKept) =>
-      this.output(text, heading, isKept),
+      this.output(fitToTerminal(text, INDENT.length), heading, isKept),
     )
     this.tests.set(line.test, test)
     return test
@@ -84,7 +86,7 @@ export class LogPrinter {
 
   private output(text: string, heading: string, isKept: boolean): void {
     if (this.mode === 'brief') this.limit.add({ text, heading, isKept })
-    else printLine(heading === this.heading ? text : `${heading}\n${text}`)
+    else printVerbatim(heading === this.heading ? text : `${heading}\n${text}`)
     this.heading = heading
   }
 }

@@ -2,7 +2,7 @@
 import { join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { EXIT_USAGE } from '../cli/exit.ts'
-import { colorize, printLine } from '../cli/print.ts'
+import { colorize, printLine, printVerbatim } from '../cli/print.ts'
 import { FileWatcher } from './file-watcher.ts'
 import { startTimelineServer } from './timeline-server.ts'
 
@@ -28,7 +28,7 @@ export async function rerunOnSave(options: WatchOptions): Promise<number> {
     server ??= await startTimelineServer(root)
     server.notifyNewRun()
     const address = server.urlFor(fileURLToPath(timelineUrl))
-    printLine(`live      ${address}`)
+    printVerbatim(`live      ${address}`)
     // A page that is already open reloads itself.
     if (openedUrl !== address) await open(address)
     openedUrl = address

@@ -28,7 +28,10 @@ export async function runInStages(
   const { ruleTests, operationTests } = tests
   const stageOf = (name: string) =>
     ruleTests.includes(name) ? 0 : operationTests.includes(name) ? 2 : 1
-  const progress = await showProgress('{bar} {value} of {total} tests', names.length)
+  const progress = await showProgress(
+    names.length,
+    ({ done }) => `${done} of ${names.length} tests`,
+  )
   const failures: TestFailure[] = []
   // A script may look for any test's result.
   const listsAll = !process.stdout.isTTY && !process.env.RAFT_BRIEF
@@ -39,7 +42,6 @@ export async function runInStages(
       if (hasPassed) passed += 1
       else failed += 1
       if (listsAll || (!hasPassed && failed <= MAX_LISTED_FAILURES)) {
-        progress.stop()
         printTestResult(name, hasPassed, durationMs)
       }
       progress.update(passed + failed)

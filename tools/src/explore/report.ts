@@ -1,6 +1,6 @@
 import { join, relative, resolve, sep } from 'node:path'
 import { openPage } from '../cli/open.ts'
-import { printLine } from '../cli/print.ts'
+import { printLine, printVerbatim } from '../cli/print.ts'
 import { ROOT } from '../cli/root.ts'
 import type { Part } from '../simulator/index.ts'
 import { defineInvariant } from '../testlog/invariants.ts'
@@ -94,8 +94,8 @@ export async function showCounterexample(
     name,
     outDir,
   )
-  printLine(`Replay: ${replayCommand}`)
-  printLine(`Timeline: ${timeline}`)
+  printVerbatim(`Replay: ${replayCommand}`)
+  printVerbatim(`Timeline: ${timeline}`)
   if (open) await openPage(timeline)
 }
 
@@ -111,7 +111,7 @@ export async function showFinding(
   printLine(`  ${violation.message}`)
   showDefinition(violation.invariant)
   printLine('')
-  printLine(`Replay: ${replay}`)
+  printVerbatim(`Replay: ${replay}`)
   // Shrinking it or writing its log would hang too.
   if (isHanging) return
   if (violation.invariant === TERMINATION_INVARIANT)
@@ -124,9 +124,9 @@ export async function showFinding(
   printLine(`  at ${formatMs(atMs)} ${message}\n`)
   if (saved.thrownIn.length > 0)
     printLine(`Thrown in: ${saved.thrownIn.join(', called from ')}`)
-  printLine(`Replay: ${replayCaseCommand(file)}`)
-  printLine(`Timeline: ${saved.timeline}`)
-  if (saved.picture) printLine(`Client history: ${saved.picture}`)
+  printVerbatim(`Replay: ${replayCaseCommand(file)}`)
+  printVerbatim(`Timeline: ${saved.timeline}`)
+  if (saved.picture) printVerbatim(`Client history: ${saved.picture}`)
   if (options.open) await openPage(saved.picture ?? saved.timeline)
 }
 
@@ -150,7 +150,7 @@ async function showInfiniteLoop(
   const name = caseFileName(failingCase)
   const part = await loadPart(code)
   const { timeline } = await saveWithTimeline(part, failingCase, replay, name, outDir)
-  printLine(`Timeline: ${timeline}`)
+  printVerbatim(`Timeline: ${timeline}`)
   if (open) await openPage(timeline)
 }
 

@@ -68,8 +68,11 @@ export function assertScheduleSupported(
 
 /** Shows the progress of a search. */
 export function showSearchProgress(label: string, seeds: number): Promise<Progress> {
-  const counts = '{value} of {total} seeds, {rate}/s, {eta_formatted} left'
-  return showProgress(`${label} {bar} ${counts}`, seeds)
+  return showProgress(
+    seeds,
+    ({ done, rate, timeLeft }) =>
+      `${label}: ${done} of ${seeds} seeds, ${rate}/s, ${timeLeft} left`,
+  )
 }
 
 /** A search's throughput, in wall-clock time and CPU time. */

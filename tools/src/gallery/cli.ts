@@ -4,7 +4,14 @@ import { resolve } from 'node:path'
 import { redirectTempDir } from '../cli/cleanup.ts'
 import { createProgram } from '../cli/command.ts'
 import { EXIT_USAGE, runMain, UsageError } from '../cli/exit.ts'
-import { colorize, colorizeDiff, printError, printLine } from '../cli/print.ts'
+import {
+  colorize,
+  colorizeDiff,
+  printError,
+  printLine,
+  printRow,
+  printVerbatim,
+} from '../cli/print.ts'
 import { describeScheduleSize } from '../explore/describe.ts'
 import { Explorer } from '../explore/explorer.ts'
 import { generateSchedule } from '../explore/generate.ts'
@@ -106,7 +113,7 @@ async function findShortestRuns(bugs: readonly GalleryBug[]): Promise<number> {
     const summary =
       failingCase &&
       `${describeScheduleSize(failingCase.schedule)}: ${failingCase.violation.message}`
-    printLine(`${bug.name}  ${summary ?? 'not found'}`)
+    printRow(`${bug.name}  `, summary ?? 'not found')
     if (!failingCase) missed += 1
   }
   return missed > 0 ? EXIT_VIOLATION : 0
@@ -120,7 +127,7 @@ function listBugs(): number {
     if (bug.group !== group)
       printLine(`${group ? '\n' : ''}${colorize('bold', bug.group)}`)
     group = bug.group
-    printLine(`  ${bug.name.padEnd(width)}  ${bug.title}`)
+    printRow(`  ${bug.name.padEnd(width)}  `, bug.title)
   }
   return reportProblems(problems)
 }
@@ -133,8 +140,8 @@ function reportProblems(problems: readonly string[]): number {
 
 function printBug({ title, breaks, seen, story: description, diff }: GalleryBug): void {
   printLine(`${colorize('bold', title)}\n\n${description}\n`)
-  printLine(`Violates  ${breaks}`)
-  printLine(`Seen      ${seen}\n`)
+  printRow('Violates  ', breaks)
+  printRow('Seen      ', `${seen}\n`)
   printLine(colorizeDiff(diff))
 }
 
@@ -163,7 +170,7 @@ async function runOne(
 ): Promise<number> {
   const { row, finding } = await searchForBug(explorer, bug, options)
   if (options.json) {
-    printLine(JSON.stringify(row))
+    printVerbatim(JSON.stringify(row))
   } else {
     printBug(bug)
     if (finding) {
@@ -204,7 +211,7 @@ async function runAll(explorer: Explorer, options: RunOptions): Promise<number> 
     if (!options.json) printLine(row.found ? text : colorize('red', text))
   }
   const missed = rows.filter(({ found }) => !found)
-  if (options.json) printLine(JSON.stringify(rows))
+  if (options.json) printVerbatim(JSON.stringify(rows))
   else
     printLine(
       `\n${rows.length - missed.length} of ${rows.length} bugs found; ${summarizeSeeds(rows)}`,
@@ -231,8 +238,9 @@ async function searchForBug(
     keepGoing: false,
   }
   const progress = await showSearchProgress(name, seeds)
-  const tally = await explorer.search(search, (soFar) => progress.update(soFar.seeds))
-  progress.stop()
+  const tally = await explorer
+    .search(search, (soFar) => progress.update(soFar.seeds))
+    .finally(progress.stop)
   const [first] = tally.found
   if (!first)
     return { row: { name, found: false, seeds, invariant: null }, finding: null }

@@ -7,7 +7,7 @@ import { assertPathSupported } from '../cli/checkout-path.ts'
 import { createProgram, integerOption } from '../cli/command.ts'
 import { runMain, UsageError } from '../cli/exit.ts'
 import { openPage } from '../cli/open.ts'
-import { printError, printLine } from '../cli/print.ts'
+import { printError, printLine, printVerbatim } from '../cli/print.ts'
 import { ROOT } from '../cli/root.ts'
 import { writableFolder } from '../cli/writable.ts'
 import { FileWatcher } from '../dotest/file-watcher.ts'
@@ -90,7 +90,7 @@ async function main(): Promise<number> {
     const { formatSheet, markClass, summarize } = await import('./mark-sheet.ts')
     const settings = { part, seeds: options.seeds, scenarioSeeds: SCENARIO_SEEDS }
     const rows = await markClass(options.class, settings)
-    printLine(formatSheet(rows))
+    printVerbatim(formatSheet(rows))
     printError(summarize(rows))
     return 0
   }
@@ -128,7 +128,7 @@ async function gradeOnce(
       },
     }),
   })
-  if (options.json) printLine(JSON.stringify(graded))
+  if (options.json) printVerbatim(JSON.stringify(graded))
   else if (graded.failure) printCounterexample(graded.failure)
   if (graded.percent === 100 && !options.json) {
     await printNextSteps(ROOT, graded, outDir)

@@ -2,6 +2,7 @@
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { ROOT } from '../cli/root.ts'
+import { unbroken } from '../cli/wrap.ts'
 import {
   codeFrame,
   type Escape,
@@ -46,7 +47,7 @@ export function warnIfSolutionIsEdited(part: string): string[] {
   if (status !== 1) return []
   return [
     `warning: ${part}/src has been edited, and the grader compares your code with it.\n` +
-      `  If that was an experiment, undo it with: git restore ${part}/src`,
+      `  If that was an experiment, undo it with: ${unbroken(`git restore ${part}/src`)}`,
   ]
 }
 

@@ -4,7 +4,7 @@
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { writeFileAtomic } from '../cli/atomic-write.ts'
-import { colorize, printLine } from '../cli/print.ts'
+import { colorize, printLine, printRow, printVerbatim } from '../cli/print.ts'
 import { partsWithExercise, readPlan } from '../exercise/plan.ts'
 import type { Grade } from './grade.ts'
 
@@ -13,13 +13,14 @@ export async function printNextSteps(
   { part, exercise }: Grade,
   outDir: string,
 ): Promise<void> {
-  printLine(`\n${colorize('bold', 'What you learned')}  ${readPlan(root, part).teaches}`)
+  printLine('')
+  printRow(`${colorize('bold', 'What you learned')}  `, readPlan(root, part).teaches)
   const page = await writeSolutionDiff(root, part, exercise, outDir)
-  printLine(`compare with the solution  ${page}`)
+  printVerbatim(`compare with the solution  ${page}`)
   const parts = partsWithExercise(root)
   const nextPart = parts[parts.indexOf(part) + 1]
   if (nextPart !== undefined) {
-    printLine(
+    printVerbatim(
       `continue with your code    npm run exercise -- ${nextPart} --from ${exercise}`,
     )
   } else printLine('try a real cluster         npm run cluster')

@@ -1,11 +1,10 @@
 import { readFileSync } from 'node:fs'
-import { colorize, printLine } from '../cli/print.ts'
+import { colorize, printLine, printRow, printVerbatim } from '../cli/print.ts'
 import { defineInvariant } from '../testlog/invariants.ts'
 import type { GradeFailure } from './failure.ts'
 import type { Grade, GradeStep } from './grade.ts'
 
-const UNCHECKED_NOTE = `A test fails when that code runs beside our versions of the later methods. It may have a bug,
-or ours may not fit the fields that you added. The grader checks it once you've finished those methods.`
+const UNCHECKED_NOTE = `A test fails when that code runs beside our versions of the later methods. It may have a bug, or ours may not fit the fields that you added. The grader checks it once you've finished those methods.`
 const PERCENT_NOTE = 'The percentage is your progress through the stages, not a mark.'
 
 /** Prints the result of each stage, the first failure and the score. */
@@ -15,7 +14,10 @@ export function printGrade(grade: Grade): void {
   for (const [i, { title, state, extent, unchecked }] of steps.entries()) {
     const stepNumber = `${i + 1}`.padStart(2)
     const suffix = extent === '' ? '' : `  ${' '.repeat(width - title.length)}${extent}`
-    printLine(`${statusLabel(state)}  ${stepNumber}  ${title}${colorize('dim', suffix)}`)
+    printRow(
+      `${statusLabel(state)}  ${stepNumber}  `,
+      `${title}${colorize('dim', suffix)}`,
+    )
     if (unchecked)
       printLine(colorize('yellow', `          not checked yet: ${unchecked.join(', ')}`))
   }
@@ -41,7 +43,7 @@ export function printCounterexample({ run }: GradeFailure): void {
   )
   for (const line of steps) printLine(`  ${line}`)
   printLine(`  at ${Math.round(atMs)} ms ${colorize('red', what)}\n`)
-  printLine(`timeline    ${timeline}`)
+  printVerbatim(`timeline    ${timeline}`)
 }
 
 function printFailure(failure: GradeFailure): void {
@@ -59,13 +61,14 @@ function printFailure(failure: GradeFailure): void {
   if (details !== '') printLine(details.replaceAll(/^(?=.)/gm, '  '))
   printLine('')
   const definition = defineInvariant(failure.rule ?? '')
-  if (definition) printLine(`invariant   ${definition}`)
-  if (suspect) printLine(`look at     ${suspect}`)
-  if (command) printLine(`reproduce   ${command}`)
-  printLine(`review      ${read}`)
-  if (readWithoutCode) printLine(`            without the solution: ${readWithoutCode}`)
+  if (definition) printRow('invariant   ', definition)
+  if (suspect) printRow('look at     ', suspect)
+  if (command) printVerbatim(`reproduce   ${command}`)
+  printRow('review      ', read)
+  if (readWithoutCode)
+    printVerbatim(`            without the solution: ${readWithoutCode}`)
   if (reason) printLine(`            ${colorize('dim', reason)}`)
-  if (timeline) printLine(`timeline    ${timeline}`)
+  if (timeline) printVerbatim(`timeline    ${timeline}`)
 }
 
 function statusLabel(state: GradeStep['state']): string {

@@ -13,7 +13,13 @@ import {
 import { EXIT_USAGE, runMain } from '../cli/exit.ts'
 import type { InputLimits } from '../cli/input-limits.ts'
 import { openPage } from '../cli/open.ts'
-import { colorize, printError, printLine } from '../cli/print.ts'
+import {
+  colorize,
+  printError,
+  printLine,
+  printRow,
+  printVerbatim,
+} from '../cli/print.ts'
 import {
   checkLinearizability,
   EMPTY_CHECK_RESULT,
@@ -122,7 +128,7 @@ async function main(): Promise<number> {
     if (row === null) exitCode = EXIT_USAGE
     else rows.push(row)
   }
-  if (options.json) printLine(JSON.stringify(rows))
+  if (options.json) printVerbatim(JSON.stringify(rows))
   if (exitCode === EXIT_USAGE) return exitCode
   const codes = rows.map(({ verdict }) => EXIT_CODES[verdict])
   return codes.includes(1) ? 1 : Math.max(0, ...codes)
@@ -173,7 +179,7 @@ async function checkFile(file: string, options: Options): Promise<ResultRow | nu
       ...(reason && { reason }),
       ...(notes.length > 0 && { notes }),
     }
-    if (!options.json) printRow(row, explainCheckResult(result, history.initial))
+    if (!options.json) printResult(row, explainCheckResult(result, history.initial))
     if (options.open)
       await writePicture(file, { history, model, found: result }, options)
     return row
@@ -187,7 +193,7 @@ async function checkFile(file: string, options: Options): Promise<ResultRow | nu
         ms,
         reason: error.message,
       }
-      if (!options.json) printRow(row, [])
+      if (!options.json) printResult(row, [])
       return row
     }
     const isTooDeep = error instanceof RangeError
@@ -195,7 +201,7 @@ async function checkFile(file: string, options: Options): Promise<ResultRow | nu
     if (!isInputError && !(error instanceof Error && 'syscall' in error)) throw error
     const { message } = error as Error
     const reason = isTooDeep ? `${file} has values that are nested too deeply` : message
-    printError(`error: ${reason}`)
+    printError(`error: ${reason}`, 'error: '.length)
     return null
   }
 }
@@ -211,7 +217,7 @@ async function writePicture(
     historyPages = new HistoryPages(outDir)
   }
   const pictureUrl = await historyPages.draw(parse(file).name, checked)
-  if (!json) printLine(`  picture: ${pictureUrl}`)
+  if (!json) printVerbatim(`  picture: ${pictureUrl}`)
   await openPage(pictureUrl)
 }
 
@@ -220,12 +226,15 @@ function describeSkippedLines({ count, first }: SkippedLines): string {
   return `skipped ${count} lines that have no operation, starting at line ${first}`
 }
 
-function printRow(row: ResultRow, explanation: readonly string[]): void {
+function printResult(row: ResultRow, explanation: readonly string[]): void {
   const { file, verdict, operations, ms, reason, notes = [] } = row
   const style =
     verdict === 'linearizable' ? 'green' : verdict === 'unknown' ? 'yellow' : 'red'
-  printLine(`${colorize(style, verdict)}  ${file}  ${operations} operations, ${ms} ms`)
-  for (const note of notes) printLine(`  note: ${note}`)
+  printRow(
+    `${colorize(style, verdict)}  `,
+    `${file}  ${operations} operations, ${ms} ms`,
+  )
+  for (const note of notes) printRow('  note: ', note)
   if (verdict === 'unknown') {
     printLine(`  ${reason}`)
     return

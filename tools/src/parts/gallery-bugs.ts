@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { applyPatch, parsePatch } from 'diff'
 import { UsageError } from '../cli/exit.ts'
 import { ROOT } from '../cli/root.ts'
+import { unbroken } from '../cli/wrap.ts'
 import { compilePart } from './compile.ts'
 
 /** Holds one file per bug, with a short description and a diff. */
@@ -68,7 +69,9 @@ export function readGallery(folder = GALLERY_DIR): Gallery {
 /** @throws UsageError if the gallery has no such bug. */
 export function findGalleryBug(name: string): GalleryBug {
   if (listBugNames(GALLERY_DIR).includes(name)) return readBug(GALLERY_DIR, name)
-  throw new UsageError(`the gallery has no "${name}"; see npm run gallery -- list`)
+  throw new UsageError(
+    `the gallery has no "${name}"; see ${unbroken('npm run gallery -- list')}`,
+  )
 }
 
 function listBugNames(folder: string): string[] {

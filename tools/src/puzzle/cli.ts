@@ -3,7 +3,7 @@ import { Console } from 'node:console'
 import { redirectTempDir } from '../cli/cleanup.ts'
 import { runMain, UsageError } from '../cli/exit.ts'
 import { openPage } from '../cli/open.ts'
-import { printLine } from '../cli/print.ts'
+import { printLine, printVerbatim } from '../cli/print.ts'
 import { ROOT } from '../cli/root.ts'
 import { formatMs } from '../explore/report.ts'
 import { listParts } from '../parts/find.ts'
@@ -69,7 +69,7 @@ async function openPuzzle(options: PuzzleOptions): Promise<number> {
   const puzzles = readPuzzles()
   const puzzle = choosePuzzle(puzzles, options)
   if (puzzle === null) {
-    if (options.json) printLine(JSON.stringify({ puzzle: null }))
+    if (options.json) printVerbatim(JSON.stringify({ puzzle: null }))
     else
       printLine(
         'No matching puzzles are left. Use --list to see them all, or --reset to start over.',
@@ -89,7 +89,7 @@ async function openPuzzle(options: PuzzleOptions): Promise<number> {
       : { state: 'open', seed, hints: 0, tries: 0 }
   await saveAttempt(number, attempt)
   if (options.json) {
-    printLine(JSON.stringify(toJson({ puzzle, solution, attempt }, artifacts)))
+    printVerbatim(JSON.stringify(toJson({ puzzle, solution, attempt }, artifacts)))
     return 0
   }
   printPuzzle(puzzle, artifacts, formatSolvedCount(puzzles, progress))
@@ -160,7 +160,7 @@ async function showHint({ json }: PuzzleOptions): Promise<number> {
   await saveAttempt(puzzle.number, { ...attempt, hints: hintCount })
   const revealed = allHints.slice(0, hintCount)
   if (json)
-    printLine(
+    printVerbatim(
       JSON.stringify({ puzzle: puzzle.number, hints: revealed, of: allHints.length }),
     )
   else printHints(revealed, allHints.length)
@@ -181,7 +181,7 @@ async function submitGuess(guess: string, { json }: PuzzleOptions): Promise<numb
   const explanation = isRight ? explainPuzzle(puzzle.mistake, solution) : null
   if (json) {
     const { tries, hints } = updated
-    printLine(
+    printVerbatim(
       JSON.stringify({ puzzle: puzzle.number, verdict, tries, hints, explanation }),
     )
   } else {
@@ -196,7 +196,7 @@ async function giveUp({ json }: PuzzleOptions): Promise<number> {
   const state = attempt.state === 'solved' ? 'solved' : 'given up'
   await saveAttempt(puzzle.number, { ...attempt, state }, true)
   const explanation = explainPuzzle(puzzle.mistake, solution)
-  if (json) printLine(JSON.stringify({ puzzle: puzzle.number, explanation }))
+  if (json) printVerbatim(JSON.stringify({ puzzle: puzzle.number, explanation }))
   else printExplanation(explanation)
   return 0
 }
@@ -207,7 +207,7 @@ async function runAgain(options: PuzzleOptions): Promise<number> {
   const { violation, shown: artifacts } = await rerunPuzzle(puzzle, seed)
   const pages = artifacts && { log: artifacts.log, timeline: artifacts.timeline }
   if (options.json) {
-    printLine(JSON.stringify({ puzzle: puzzle.number, violation, ...pages }))
+    printVerbatim(JSON.stringify({ puzzle: puzzle.number, violation, ...pages }))
   } else {
     printLine(
       violation
@@ -215,7 +215,7 @@ async function runAgain(options: PuzzleOptions): Promise<number> {
         : 'This run passes now. Use --solve to check that you found the bug.',
     )
     if (artifacts)
-      printLine(`\ntest log  ${artifacts.log}\ntimeline  ${artifacts.timeline}`)
+      printVerbatim(`\ntest log  ${artifacts.log}\ntimeline  ${artifacts.timeline}`)
     if (artifacts && options.open) await openPage(artifacts.timeline)
   }
   return violation ? EXIT_UNSOLVED : 0
@@ -232,7 +232,7 @@ function listPuzzles({ json, part, difficulty }: PuzzleOptions): number {
     .filter((row) => part === undefined || row.part === part)
     .filter((row) => difficulty === undefined || row.difficulty === difficulty)
   if (json) {
-    printLine(JSON.stringify(rows))
+    printVerbatim(JSON.stringify(rows))
     return 0
   }
   printPuzzleList(rows)

@@ -1,6 +1,12 @@
 /** Prints puzzles, hints and answers. */
 
-import { colorize, colorizeDiff, printLine } from '../cli/print.ts'
+import {
+  colorize,
+  colorizeDiff,
+  printLine,
+  printRow,
+  printVerbatim,
+} from '../cli/print.ts'
 import { describeSchedule, describeScheduleSize } from '../explore/describe.ts'
 import { formatMs, showDefinition } from '../explore/report.ts'
 import { pluralize } from '../testlog/plural.ts'
@@ -27,20 +33,20 @@ export function printPuzzle(
   printLine(`  at ${formatMs(violation.atMs)} ${message}`)
   showDefinition(violation.invariant)
   printLine('')
-  printLine(`code      ${repoRelativePath(puzzleCodeDir(puzzle))}/src`)
-  printLine(`test log  ${artifacts.log}`)
-  printLine(`timeline  ${artifacts.timeline}`)
-  if (artifacts.picture) printLine(`picture   ${artifacts.picture}`)
+  printVerbatim(`code      ${repoRelativePath(puzzleCodeDir(puzzle))}/src`)
+  printVerbatim(`test log  ${artifacts.log}`)
+  printVerbatim(`timeline  ${artifacts.timeline}`)
+  if (artifacts.picture) printVerbatim(`picture   ${artifacts.picture}`)
   printLine('\nWhich line is it?')
-  printLine('  npm run puzzle -- --solve FILE:LINE   for example, src/raft.ts:120')
-  printLine('  npm run puzzle -- --hint              reveal the next of three hints')
-  printLine('  npm run puzzle -- --again             rerun with your edits')
-  printLine('  npm run puzzle -- --give-up')
+  printVerbatim('  npm run puzzle -- --solve FILE:LINE   for example, src/raft.ts:120')
+  printVerbatim('  npm run puzzle -- --hint              reveal the next of three hints')
+  printVerbatim('  npm run puzzle -- --again             rerun with your edits')
+  printVerbatim('  npm run puzzle -- --give-up')
 }
 
 export function printHints(hints: readonly string[], total: number): void {
   for (const [i, hint] of hints.entries()) {
-    printLine(`${colorize('bold', `Hint ${i + 1} of ${total}`)}  ${hint}`)
+    printRow(`${colorize('bold', `Hint ${i + 1} of ${total}`)}  `, hint)
   }
 }
 
@@ -75,11 +81,11 @@ export function printExplanation(explanation: PuzzleExplanation): void {
     diff,
   } = explanation
   printLine(`${colorize('bold', title)}\n\n${description}\n`)
-  printLine(`Violates  ${breaks}`)
-  printLine(`Seen      ${seen}`)
+  printRow('Violates  ', breaks)
+  printRow('Seen      ', seen)
   for (const url of sources) printLine(`          ${url}`)
   printLine(`\n${colorizeDiff(diff)}\n`)
-  printLine(`More runs with this bug: npm run gallery -- run ${bugName}`)
+  printVerbatim(`More runs with this bug: npm run gallery -- run ${bugName}`)
   printLine('Next puzzle: npm run puzzle')
 }
 

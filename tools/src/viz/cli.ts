@@ -5,7 +5,7 @@ import { createProgram, parseLimit, withLimitOptions } from '../cli/command.ts'
 import { EXIT_USAGE, runMain } from '../cli/exit.ts'
 import type { InputLimits } from '../cli/input-limits.ts'
 import { openInBrowser } from '../cli/open.ts'
-import { printError, printLine } from '../cli/print.ts'
+import { printError, printLine, printVerbatim } from '../cli/print.ts'
 import { type Progress, showProgress } from '../cli/progress.ts'
 import type { RunComparison } from './compare.ts'
 import {
@@ -148,9 +148,8 @@ async function run(files: readonly string[], options: Options): Promise<number> 
   }).finally(bar.stop)
   if (timelines.pages.length === 0)
     throw noMatchError(options.test ?? '', timelines.tests)
-  printLine(
-    options.json ? formatJson(timelines) : formatText(timelines, options.check ?? false),
-  )
+  if (options.json) printVerbatim(formatJson(timelines))
+  else printLine(formatText(timelines, options.check ?? false))
   for (const problem of timelines.problems) {
     printError(`raft-testlog-viz: ${singleLine(problem)}`)
   }
@@ -229,7 +228,10 @@ function fileUrl(file: string): string {
 async function progressBar(files: readonly string[]): Promise<Progress> {
   const bytes = files.reduce((sum, file) => sum + fileSize(file), 0)
   if (bytes < PROGRESS_BAR_MIN_BYTES) return { update() {}, stop() {} }
-  return showProgress('reading {bar} {percentage}%', bytes)
+  return showProgress(
+    bytes,
+    ({ done }) => `${Math.min(100, Math.floor((100 * done) / bytes))}% read`,
+  )
 }
 
 function fileSize(file: string): number {

@@ -1,7 +1,7 @@
 /** Formats the visualizer's results as terminal text or JSON. */
 
 import { pathToFileURL } from 'node:url'
-import { colorize } from '../cli/print.ts'
+import { colorize, fitToTerminal } from '../cli/print.ts'
 import { defineInvariant } from '../testlog/invariants.ts'
 import type { WrittenTimelines } from './index.ts'
 import type { Analysis, TermSummary, Violation } from './shared/analysis.ts'
@@ -79,7 +79,10 @@ export function formatText(
       ...(isCluster || isCheck ? coverageLines(page) : []),
     ]
     return [
-      `${colorize(statusColor(page), page.status.padEnd(width))}  ${singleLine(page.test)}`,
+      fitToTerminal(
+        `${colorize(statusColor(page), page.status.padEnd(width))}  ${singleLine(page.test)}`,
+        width + 2,
+      ),
       ...details.map((line) => `${' '.repeat(width)}  ${line}`),
     ]
   })

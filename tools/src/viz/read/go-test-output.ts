@@ -1,3 +1,4 @@
+import { unbroken } from '../../cli/wrap.ts'
 import type { SourceLocation } from '../shared/event.ts'
 import { escapeControlChars, shorten } from '../shared/text.ts'
 import { CLOCK, DAY, parseTimestamp } from './formats/timestamp.ts'
@@ -90,12 +91,12 @@ export class GoTestReader {
       ...warning(
         [...this.interleavedTests],
         'parallel tests share one output, so lines may appear under the wrong test and are not checked',
-        'rerun with go test -parallel 1',
+        `rerun with ${unbroken('go test -parallel 1')}`,
       ),
       ...warning(
         mixedTests,
         'some lines seem to come from a second cluster or an earlier test, so the checks stop there',
-        'run one test at a time with go test -v -run',
+        `run one test at a time with ${unbroken('go test -v -run')}`,
       ),
     ]
   }
