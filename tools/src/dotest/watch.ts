@@ -1,4 +1,4 @@
-/** Implements `--watch`: reruns a test on every save, and keeps its timeline current. */
+/** Implements `--watch`: reruns a test or the grader, and keeps its timeline current. */
 import { join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { EXIT_USAGE } from '../cli/exit.ts'
@@ -15,7 +15,7 @@ export interface WatchOptions {
   /** Opens a page in the browser. */
   readonly open: (address: string) => Promise<void>
   /** Called on every save, even during a test, since the test may never end. */
-  readonly onSave: (paths: readonly string[]) => Promise<void>
+  readonly onSave?: (paths: readonly string[]) => Promise<void>
 }
 
 /** Reruns a test on every save. Returns only if the first run is a usage error. */
@@ -33,18 +33,23 @@ export async function rerunOnSave(options: WatchOptions): Promise<number> {
     if (openedUrl !== address) await open(address)
     openedUrl = address
   }
-  for (let isFirst = true; ; isFirst = false) {
+  for (let runNumber = 1; ; runNumber += 1) {
     const nextSave = watcher.next().then(async (paths) => {
-      await onSave(paths)
+      await onSave?.(paths)
       return paths
     })
     const exitCode = await run(show)
-    if (isFirst && exitCode === EXIT_USAGE) {
+    if (runNumber === 1 && exitCode === EXIT_USAGE) {
       watcher.close()
       return exitCode
     }
-    printLine(colorize('dim', `\nWatching ${part} for changes. Press Ctrl-C to stop.`))
+    // A long run scrolls its heading away, so the last line identifies it too.
+    const footer = `Watching ${part} for changes. Press Ctrl-C to stop.`
+    printLine(colorize('dim', `\nEnd of run ${runNumber}. ${footer}`))
     const names = (await nextSave).map((path) => relative(root, path)).join(', ')
-    printLine(`\n${colorize('bold', `${names} was saved.`)}\n`)
+    const rule = '━'.repeat(process.stdout.columns || 80)
+    const time = new Date().toLocaleTimeString('en-GB')
+    const heading = `Run ${runNumber + 1} at ${time}: ${names} was saved.`
+    printLine(`\n${rule}\n${colorize('bold', heading)}\n`)
   }
 }

@@ -174,8 +174,10 @@ async function runOne(
   } else {
     printBug(bug)
     if (finding) {
-      await showFinding(finding, { outDir: resolve(options.outDir), open: options.open })
       await printShortestRun(bug, resolve(options.outDir))
+      // The run that opens in the browser comes last, so that it stays on the screen.
+      printLine('')
+      await showFinding(finding, { outDir: resolve(options.outDir), open: options.open })
     } else {
       printLine(`\nNot found in ${row.seeds} seeds.`)
     }

@@ -1,6 +1,8 @@
 /** `npm run grade`: scores an exercise and explains its first failure. */
 
+import { readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
+import { pathToFileURL } from 'node:url'
 import { Option } from 'commander'
 import { writeFileAtomic } from '../cli/atomic-write.ts'
 import { assertPathSupported } from '../cli/checkout-path.ts'
@@ -8,12 +10,12 @@ import { createProgram, integerOption } from '../cli/command.ts'
 import { runMain, UsageError } from '../cli/exit.ts'
 import { openPage } from '../cli/open.ts'
 import { printError, printLine, printVerbatim } from '../cli/print.ts'
+import { showProgress } from '../cli/progress.ts'
 import { ROOT } from '../cli/root.ts'
 import { writableFolder } from '../cli/writable.ts'
-import { FileWatcher } from '../dotest/file-watcher.ts'
 import { linkPackages } from '../parts/packages.ts'
 import { resolveExercise, resolveMarkedPart } from './exercise.ts'
-import { type Grade, grade } from './grade.ts'
+import { type Grade, type GradeOptions, grade } from './grade.ts'
 import { printNextSteps } from './next-steps.ts'
 import { formatJUnit, printCounterexample, printGrade } from './report.ts'
 import { explainScoreDrop } from './score-drop.ts'
@@ -35,7 +37,6 @@ const COUNTEREXAMPLE_SEEDS = 3_000
 const WATCH_SEEDS = 500
 /** The same number as in `npm test`. */
 const SCENARIO_SEEDS = 10
-const PROGRESS_INTERVAL_MS = 2_000
 
 const HELP = `
 Runs the part's own tests stage by stage, each scenario with ten seeds, and then checks
@@ -95,39 +96,37 @@ async function main(): Promise<number> {
     return 0
   }
   const name = resolveExercise(command.args[0] ?? '')
-  if (!options.watch) return (await gradeOnce(name, options)).percent === 100 ? 0 : 1
+  if (!options.watch) return gradeOnce(name, options, openPage)
   if (options.json) throw new UsageError('--watch cannot be combined with --json')
   return gradeOnEverySave(name, options)
 }
 
+/** @returns the exit code. */
 async function gradeOnce(
   name: string,
   options: Options,
+  open: (url: string) => Promise<void>,
   runner?: SubmissionRunner,
-): Promise<Grade> {
+): Promise<number> {
   const folder = join(ROOT, name)
   linkPackages(ROOT, folder)
-  const outDir = join(writableFolder('timelines'), name, 'grade')
-  const seedCounts = { seeds: options.seeds, scenarioSeeds: SCENARIO_SEEDS }
-  const counterexampleSeeds = options.watch ? WATCH_SEEDS : COUNTEREXAMPLE_SEEDS
-  const graded = await grade({
+  const outDir = outDirOf(name)
+  const settings: GradeOptions = {
     root: ROOT,
     name,
     folder,
-    ...seedCounts,
+    seeds: options.seeds,
+    scenarioSeeds: SCENARIO_SEEDS,
     outDir,
-    counterexampleSeeds,
+    counterexampleSeeds: options.watch ? WATCH_SEEDS : COUNTEREXAMPLE_SEEDS,
     ...(runner && { runner }),
-    ...(!options.json && {
-      onMissing: (message) => printError(`${message}; testing what you have so far …`),
-      onSearchProgress: searchProgressPrinter(),
-      onGrade: (graded) => {
-        printGrade(graded)
-        const { mistake: suspect, kind } = graded.failure ?? {}
-        if (suspect && !kind) printError('\nsearching for a counterexample …')
-      },
-    }),
-  })
+  }
+  let repeatHint = () => {}
+  const graded = options.json
+    ? await grade(settings)
+    : await gradeWithProgress(settings, (soFar) => {
+        repeatHint = printGrade(soFar)
+      })
   if (options.json) printVerbatim(JSON.stringify(graded))
   else if (graded.failure) printCounterexample(graded.failure)
   if (graded.percent === 100 && !options.json) {
@@ -135,34 +134,66 @@ async function gradeOnce(
   }
   const scoreDropNote = await explainScoreDrop(graded, folder, join(outDir, 'last.json'))
   if (scoreDropNote && !options.json) printLine(`\n${scoreDropNote}`)
+  repeatHint()
   if (options.junit)
     await writeFileAtomic(resolve(options.junit), [await formatJUnit(graded)])
-  const { failure } = graded
-  if (options.open && failure?.timeline) await openPage(failure.timeline)
-  return graded
+  if (options.open && graded.failure) {
+    const timeline = graded.failure.run?.timeline ?? graded.failure.timeline
+    if (timeline) await open(timeline)
+    else printError('This failure has no timeline to open.')
+  }
+  return graded.percent === 100 ? 0 : 1
 }
 
-function searchProgressPrinter(): (schedules: number) => void {
-  let total = 0
-  let printedAt: number | null = null
-  return (schedules) => {
-    total += schedules
-    printedAt ??= performance.now()
-    if (performance.now() - printedAt < PROGRESS_INTERVAL_MS) return
-    printedAt = performance.now()
-    printError(`  ${total.toLocaleString('en')} fault schedules tried`)
-  }
+async function gradeWithProgress(
+  settings: GradeOptions,
+  onGrade: (graded: Grade) => void,
+): Promise<Grade> {
+  let [task, schedules] = ['loading', 0]
+  const progress = await showProgress(null, () =>
+    schedules > 0 ? `${task}: ${schedules} fault schedules tried` : `${task} …`,
+  )
+  progress.update(0)
+  return await grade({
+    ...settings,
+    onMissing: (message) => printError(`${message}; testing what you have so far …`),
+    onStage: (index, count) => {
+      task = `testing stage ${index + 1} of ${count}`
+    },
+    onSearchProgress: (count) => {
+      schedules += count
+    },
+    onGrade: (graded) => {
+      onGrade(graded)
+      task = 'searching for a counterexample'
+      schedules = 0
+    },
+  }).finally(progress.stop)
+}
+
+function outDirOf(exercise: string): string {
+  return join(writableFolder('timelines'), exercise, 'grade')
 }
 
 /** Runs until the user interrupts it. */
-async function gradeOnEverySave(name: string, options: Options): Promise<never> {
-  const watcher = new FileWatcher(join(ROOT, name))
+async function gradeOnEverySave(name: string, options: Options): Promise<number> {
   let warmRunner = new SubmissionRunner()
-  for (;;) {
-    await gradeOnce(name, options, warmRunner)
-    warmRunner = new SubmissionRunner()
-    printError('\nwatching for changes; press Ctrl-C to stop')
-    await watcher.next()
-    printLine('')
-  }
+  // Loaded lazily, because it brings in a web server.
+  const { rerunOnSave } = await import('../dotest/watch.ts')
+  return await rerunOnSave({
+    root: ROOT,
+    part: name,
+    open: openPage,
+    async run(show) {
+      // Each failure has its own page, but one tab should follow them all.
+      const showInOneTab = async (url: string) => {
+        const latest = join(outDirOf(name), 'latest.html')
+        await writeFileAtomic(latest, [readFileSync(new URL(url), 'utf8')])
+        await show(pathToFileURL(latest).href)
+      }
+      const exitCode = await gradeOnce(name, options, showInOneTab, warmRunner)
+      warmRunner = new SubmissionRunner()
+      return exitCode
+    },
+  })
 }

@@ -1,5 +1,11 @@
 import { readFileSync } from 'node:fs'
-import { colorize, printLine, printRow, printVerbatim } from '../cli/print.ts'
+import {
+  colorize,
+  markScreen,
+  printLine,
+  printRow,
+  printVerbatim,
+} from '../cli/print.ts'
 import { defineInvariant } from '../testlog/invariants.ts'
 import type { GradeFailure } from './failure.ts'
 import type { Grade, GradeStep } from './grade.ts'
@@ -7,8 +13,15 @@ import type { Grade, GradeStep } from './grade.ts'
 const UNCHECKED_NOTE = `A test fails when that code runs beside our versions of the later methods. It may have a bug, or ours may not fit the fields that you added. The grader checks it once you've finished those methods.`
 const PERCENT_NOTE = 'The percentage is your progress through the stages, not a mark.'
 
-/** Prints the result of each stage, the first failure and the score. */
-export function printGrade(grade: Grade): void {
+/** The rows that may follow a report: the watcher's last lines, or the shell's prompt. */
+const TRAILING_ROWS = 5
+
+/**
+ * Prints the result of each stage, the first failure and the score.
+ *
+ * @returns a function that repeats the hint if it has since scrolled off the screen.
+ */
+export function printGrade(grade: Grade): () => void {
   const { exercise, steps, percent, failure, diagnoses = [] } = grade
   const width = Math.max(...steps.map(({ title }) => title.length))
   for (const [i, { title, state, extent, unchecked }] of steps.entries()) {
@@ -22,11 +35,28 @@ export function printGrade(grade: Grade): void {
       printLine(colorize('yellow', `          not checked yet: ${unchecked.join(', ')}`))
   }
   if (steps.some(({ unchecked }) => unchecked)) printLine(`\n${UNCHECKED_NOTE}`)
+  const countRows = markScreen()
   for (const paragraph of diagnoses) printLine(`\n${paragraph}`)
   if (failure) printFailure(failure)
   const score = colorize('bold', `${exercise}: ${percent}%`)
   if (percent === 100) printLine(`\n${score}, all stages pass`)
   else printLine(`\n${colorize('dim', PERCENT_NOTE)}\n${score}`)
+  return () => {
+    const { rows } = process.stdout
+    if (rows && countRows() + TRAILING_ROWS > rows) printRecap(grade)
+  }
+}
+
+function printRecap({ exercise, steps, percent, failure, diagnoses }: Grade): void {
+  if (!failure) return
+  const { why, mistake: suspect, command } = failure
+  const stage = steps.findIndex(({ state }) => state === 'fails') + 1
+  const verdict = `In short, ${exercise} is at ${percent}% and fails stage ${stage}:`
+  printLine(`\n${colorize('bold', verdict)}\n${colorize(['red', 'bold'], why)}`)
+  if (suspect) printRow('look at     ', suspect)
+  if (command) printVerbatim(`reproduce   ${command}`)
+  if (diagnoses)
+    printLine('Scroll up for the type errors or warnings, which may explain it.')
 }
 
 /** Prints the counterexample, or says that none was found. */
