@@ -50,7 +50,7 @@ kubectl() {
     'get pvc'*) [ ! -d "state/${3##*-}" ] || echo "${3##*-}" ;;
     'patch pv'*'"Retain"'*) : >"state/$3/retained" ;;
     *restore*'--data /data') fake_restore state/0 ;;
-    exec*' /data '*) shift 3; "${@/\/data/$PWD/state/0}" ;;
+    exec*' /data '*) shift 3; "${@/\/data/state/0}" ;;
     delete*) for name; do case $name in pvc/*) delete_claim "${name##*-}" ;; esac; done ;;
     rollout*) poll || poll ;;
     *'--replicas 3') start_others ;;
