@@ -1,13 +1,13 @@
 /** Shows the differences between two parts, side by side, as a page. */
 import { dirname, join, relative, resolve, sep } from 'node:path'
-import { createInterface } from 'node:readline/promises'
+import { createInterface } from 'node:readline'
 import { pathToFileURL } from 'node:url'
 import type { Command } from 'commander'
 import { writeFileAtomic } from '../cli/atomic-write.ts'
 import { createProgram } from '../cli/command.ts'
 import { runMain, UsageError } from '../cli/exit.ts'
 import { openPage } from '../cli/open.ts'
-import { printLine, printVerbatim } from '../cli/print.ts'
+import { printError, printLine, printVerbatim } from '../cli/print.ts'
 import { ROOT } from '../cli/root.ts'
 import { writableFolder } from '../cli/writable.ts'
 import { basePartName, listParts, resolvePart } from '../parts/find.ts'
@@ -96,11 +96,12 @@ async function confirmShowSolution(part: string): Promise<void> {
   if (!process.stdin.isTTY) {
     throw new UsageError(`this shows the solution of ${part}; add --solution to see it`)
   }
-  const prompt = createInterface({ input: process.stdin, output: process.stderr })
-  const answer = await prompt.question(
-    `This shows the solution of ${part}. Show it? [y/N] `,
-  )
-  prompt.close()
+  process.stderr.write(`This shows the solution of ${part}. Show it? [y/N] `)
+  // Without an output, readline leaves Ctrl-C and Ctrl-D to the terminal.
+  const input = createInterface({ input: process.stdin })
+  const { value: answer = '', done } = await input[Symbol.asyncIterator]().next()
+  input.close()
+  if (done) printError('')
   if (!/^y(es)?$/i.test(answer.trim())) throw new UsageError('the solution stays hidden')
 }
 
