@@ -2,7 +2,8 @@
 # Runs a server or sends it a request: ./raft.sh PART COMMAND …. See ./raft.sh part4 --help.
 root=$(dirname -- "$(readlink -f -- "${BASH_SOURCE[0]}")") || exit
 part=${1:-}
-usage="usage: ./raft.sh PART COMMAND …, where PART is part4 or later (see ./raft.sh part4 --help)"
+usage="usage: ./raft.sh PART COMMAND …, where PART is part4 or later
+       (see ./raft.sh part4 --help)"
 if [[ $part == --help || $part == -h ]]; then
   echo "$usage"
   exit

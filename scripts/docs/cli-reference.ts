@@ -110,7 +110,7 @@ async function readHelp(file: string, ...args: string[]): Promise<Help> {
         option.helpGroup('TLS options:').hideHelp(!isListedHere)
       this.usage(this.usage().replace('[options]', '[options] [TLS options]'))
     }
-    this.configureOutput({ getOutHelpWidth: () => 88, getOutHasColors: () => false })
+    this.configureOutput({ getOutHelpWidth: () => 80, getOutHasColors: () => false })
     return helpInformation.call(this, context)
   }
   try {

@@ -48,9 +48,10 @@ const WARM_UP_FRACTION = 0.2
 
 export const run = benchmark({
   help: `
-Runs three servers and ${CLIENT_COUNT} clients, with half puts and half gets. After measuring peak
-throughput for ${CALIBRATION_MS / 1000} s, it holds the load at a fraction of that and does a rolling restart
-halfway through. Each server's resource usage is sampled every ${SAMPLE_MS / 1000} s.
+Runs three servers and ${CLIENT_COUNT} clients, with half puts and half gets. After
+measuring peak throughput for ${CALIBRATION_MS / 1000} s, it holds the load at a fraction of that
+and does a rolling restart halfway through. Each server's resource usage is
+sampled every ${SAMPLE_MS / 1000} s.
 
 Examples:
   npm run bench -- day

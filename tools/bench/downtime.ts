@@ -37,14 +37,15 @@ const ETCD_ARGS = [
 
 export const run = benchmark({
   help: `
-Each cluster has three servers, a ${HEARTBEAT_MS} ms heartbeat and a ${ELECTION_MS} ms election timeout. With
-those settings etcd waits five to nine ticks, the first of them partial, or ${MIN_TIMEOUT_MS} to ${MAX_TIMEOUT_MS}
-ms. The part is therefore measured with both etcd's nominal range and its effective one.
+Each cluster has three servers, a ${HEARTBEAT_MS} ms heartbeat and a ${ELECTION_MS} ms election
+timeout. With those settings etcd waits five to nine ticks, the first of them
+partial, or ${MIN_TIMEOUT_MS} to ${MAX_TIMEOUT_MS} ms. The part is therefore measured with both etcd's
+nominal range and its effective one.
 
-Clients send puts to every server. Downtime runs from kill -9 of the leader until a put
-that started after the kill succeeds. The server restarts and catches up before the next
-kill, and the clusters take turns. etcd is included if it is installed (apt-get install
-etcd-server).
+Clients send puts to every server. Downtime runs from kill -9 of the leader
+until a put that started after the kill succeeds. The server restarts and
+catches up before the next kill, and the clusters take turns. etcd is included
+if it is installed (apt-get install etcd-server).
 
 Examples:
   npm run bench -- downtime

@@ -82,17 +82,18 @@ const WARM_UP = { connections: 64, seconds: 15 }
 
 export const run = benchmark({
   help: `
-Clients run in a separate process and send to the leader. From part 5 on, puts use
-sessions. The clusters take turns, and every result is a median over the rounds,
-including the ratios, which are computed per round. etcd is included if it is installed
-(apt-get install etcd-server). Like its own client, we make all calls on one gRPC
-connection, so for etcd --connections counts the calls in flight.
+Clients run in a separate process and send to the leader. From part 5 on, puts
+use sessions. The clusters take turns, and every result is a median over the
+rounds, including the ratios, which are computed per round. etcd is included if
+it is installed (apt-get install etcd-server). Like its own client, we make all
+calls on one gRPC connection, so for etcd --connections counts the calls in
+flight.
 
-CPU time is per operation: of the three servers together, and of the clients' process,
-which shares the cores with them.
+CPU time is per operation: of the three servers together, and of the clients'
+process, which shares the cores with them.
 
-Two clusters of the same part can differ by 5 to 9% for as long as they run. To resolve
-smaller differences, use --starts.
+Two clusters of the same part can differ by 5 to 9% for as long as they run. To
+resolve smaller differences, use --starts.
 
 Examples:
   npm run bench -- kv

@@ -66,9 +66,9 @@ const CASES: readonly (readonly [
 ]
 
 const HELP = `
-Generates seeded histories of a correct store, and reads and checks each of them. The
-baseline is the same search, key by key, without the shortcuts that docs/histories.md
-describes. It gives up after ${BASELINE_LIMIT_S} s.`
+Generates seeded histories of a correct store, and reads and checks each of
+them. The baseline is the same search, key by key, without the shortcuts that
+docs/histories.md describes. It gives up after ${BASELINE_LIMIT_S} s.`
 
 /** One time per round, in ms. */
 interface Row {

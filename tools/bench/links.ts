@@ -46,15 +46,17 @@ const POLL_MS = 5
 
 export const run = benchmark({
   help: `
-One of three servers is down while 6 MB of commands commit, then rejoins over a link with
-limited bandwidth in each direction. A background load of 200 commands per second, 100
-characters each, runs throughout. The ideal time is how long the link needs to carry the
-backlog plus that load.
+One of three servers is down while 6 MB of commands commit, then rejoins over a
+link with limited bandwidth in each direction. A background load of 200 commands
+per second, 100 characters each, runs throughout. The ideal time is how long the
+link needs to carry the backlog plus that load.
 
 Examples:
-  npm run bench -- links                                     everything (three minutes)
-  npm run bench -- links --rates 0.5 --lengths 1000000       a single case
-  npm run --silent bench -- links --json > links.json        machine-readable output`,
+  npm run bench -- links  everything (three minutes)
+  npm run bench -- links --rates 0.5 --lengths 1000000
+                          a single case
+  npm run --silent bench -- links --json > links.json
+                          machine-readable output`,
   options: (command) =>
     command
       .option(

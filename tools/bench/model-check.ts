@@ -12,8 +12,8 @@ const LIMIT_S = 5
 
 const HELP = `
 Model checks each part with its default bounds, on one core, for at most ${LIMIT_S} s.
-The baseline runs the part's code and checks the invariants at every step. The real
-model checker memoizes the effect of each event on each server state.`
+The baseline runs the part's code and checks the invariants at every step. The
+real model checker memoizes the effect of each event on each server state.`
 
 interface Row {
   readonly part: string

@@ -63,8 +63,8 @@ const SETTLE_MS = 1_000
 
 export const run = benchmark({
   help: `
-Starts three servers and finds which of ${CONNECTION_COUNTS.join(', ')} connections gives the
-highest put throughput. It then alternates between these scenarios:
+Starts three servers and finds which of ${CONNECTION_COUNTS.join(', ')} connections
+gives the highest put throughput. It then alternates between these scenarios:
 
   - that peak load alone
   - ${OVERLOAD_FACTOR} times as many connections

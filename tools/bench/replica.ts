@@ -31,8 +31,8 @@ interface Results {
 
 export const run = benchmark<Options, Results>({
   help: `
-After a warm-up, each load runs for ${LOAD_MS / 1000} s. The baseline is a bare round of two fsyncs
-and a round trip. The leader's heap is measured after garbage collection.`,
+After a warm-up, each load runs for ${LOAD_MS / 1000} s. The baseline is a bare round of two
+fsyncs and a round trip. The leader's heap is measured after garbage collection.`,
   options: (command) =>
     command.option(
       '--commands <n>',

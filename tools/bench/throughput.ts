@@ -48,15 +48,17 @@ const FLOOR_ROUNDS = 400
 
 export const run = benchmark({
   help: `
-The floor is the least time a batch could take: two fsyncs of its bytes to a raw file (the
-leader's and a follower's) plus a loopback round trip between two processes. The ratio is
-the measured latency divided by the floor. Results are medians, after one warm-up run.
+The floor is the least time a batch could take: two fsyncs of its bytes to a raw
+file (the leader's and a follower's) plus a loopback round trip between two
+processes. The ratio is the measured latency divided by the floor. Results are
+medians, after one warm-up run.
 
 Examples:
-  npm run bench                                   everything (about a minute)
-  npm run bench -- --runs 1 --log 100000          a quick look
-  npm run bench -- --length 1000 --batch 1000     longer commands in shorter batches
-  npm run --silent bench -- --json > bench.json   machine-readable output`,
+  npm run bench                                  everything (about a minute)
+  npm run bench -- --runs 1 --log 100000         a quick look
+  npm run bench -- --length 1000 --batch 1000    longer commands in shorter
+                                                 batches
+  npm run --silent bench -- --json > bench.json  machine-readable output`,
   options: (command) =>
     command
       .option(

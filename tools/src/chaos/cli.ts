@@ -24,32 +24,35 @@ interface Options extends ChaosOptions, ShardOptions {
 }
 
 const HELP = `
-Clients send random operations while faults are injected: kill -9 and restart of one or
-all servers, pauses (SIGSTOP), isolation, one-way partitions, slow links, partitions and
-forced snapshots. Parts with membership changes also get joins, removals and leadership
-transfers. As root on Linux, with iproute2 and nftables, each server runs in a network
-namespace, which adds network outages, throttling, full disks, and lost, delayed,
-duplicated and reordered packets, plus clock jumps if libfaketime is installed.
+Clients send random operations while faults are injected: kill -9 and restart of
+one or all servers, pauses (SIGSTOP), isolation, one-way partitions, slow links,
+partitions and forced snapshots. Parts with membership changes also get joins,
+removals and leadership transfers. As root on Linux, with iproute2 and nftables,
+each server runs in a network namespace, which adds network outages, throttling,
+full disks, and lost, delayed, duplicated and reordered packets, plus clock
+jumps if libfaketime is installed.
 
-After each round of about 20 seconds, the cluster is healed and every key is read. All
-servers must then have the same data, and the history must be linearizable. The seed
-fixes the faults and operations, but real processes never run the same way twice.
+After each round of about 20 seconds, the cluster is healed and every key is
+read. All servers must then have the same data, and the history must be
+linearizable. The seed fixes the faults and operations, but real processes never
+run the same way twice.
 
-kill -9 cannot expose a missing fsync, because written data survives in the page cache.
-The simulator's power failures can: see npm run explore.
+kill -9 cannot expose a missing fsync, because written data survives in the page
+cache. The simulator's power failures can: see npm run explore.
 
 Examples:
   npm run chaos -- part5
   npm run chaos -- part5 --minutes 5 --seed 7
   npm run chaos -- part5 --mistake sessions-at-the-leader
-  npm run chaos -- part6 --network relays     use the network that needs no root
-  npm run chaos -- --minutes 60 --shard 2/8 --out 2.json      run the second of 8 shards
-  npm run chaos -- --merge *.json             combine the results of all shards
+  npm run chaos -- part6 --network relays  use the network that needs no root
+  npm run chaos -- --minutes 60 --shard 2/8 --out 2.json
+                                           run the second of 8 shards
+  npm run chaos -- --merge *.json          combine the results of all shards
 
 Exit codes:
   0  the history is linearizable
-  1  it is not, a server exited unexpectedly, or the healed cluster made no progress or
-     did not converge
+  1  it is not, a server exited unexpectedly, or the healed cluster made no
+     progress or did not converge
   2  invalid command line, port in use, or unsupported platform
   3  unknown: the linearizability check hit its limit`
 

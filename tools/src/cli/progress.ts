@@ -33,7 +33,7 @@ export async function showProgress(
 ): Promise<Progress> {
   if (!hasTerminalToItself()) return { update: () => {}, stop: () => {} }
   // Imported lazily, because most runs never show a bar.
-  const { Format } = await import('cli-progress')
+  const { Format } = (await import('cli-progress')).default
   const startedAt = performance.now()
   let done = 0
   const render = (width: number): string => {

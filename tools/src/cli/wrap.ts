@@ -48,7 +48,9 @@ function wrapLine(line: string, width: number, labelWidth?: number): string {
   const [label = ''] = new RegExp(`^${CELL}{${column}}`, 'u').exec(glued) ?? []
   const words = glued.slice(label.length).replace(/\S+/g, (word) => fitWord(word, room))
   const rows = loadWrapper().boxWrap(words, room).split('\n')
-  return (label + rows.join(`\n${' '.repeat(column)}`)).replaceAll(GLUE, ' ')
+  // Without its sign, the rest of a changed line would pass for a diff's context.
+  const indent = (/^ *[+-](?= )/.exec(plain.slice(0, column))?.[0] ?? '').padEnd(column)
+  return (label + rows.join(`\n${indent}`)).replaceAll(GLUE, ' ')
 }
 
 /** A path gets its spaces from an argument, or from one of these two directories. */

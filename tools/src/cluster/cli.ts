@@ -30,19 +30,19 @@ interface Options extends PortOptions {
 }
 
 const HELP = `
-The servers listen on 127.0.0.1:8000 and up if those ports are free, which is where
-./raft.sh looks by default. The page shows them live. From there you can kill, restart,
-pause or disconnect a server, cut or delay a link in one direction, and save the run. In
-parts with membership changes, you can also add and remove servers and transfer
-leadership. Ctrl-C stops the servers.
+The servers listen on 127.0.0.1:8000 and up if those ports are free, which is
+where ./raft.sh looks by default. The page shows them live. From there you can
+kill, restart, pause or disconnect a server, cut or delay a link in one
+direction, and save the run. In parts with membership changes, you can also add
+and remove servers and transfer leadership. Ctrl-C stops the servers.
 
 Examples:
   npm run cluster
   npm run cluster -- --part part4 --servers 5
-  npm run cluster -- --data my-cluster        keep the servers' data and saved runs
+  npm run cluster -- --data my-cluster  keep the servers' data and saved runs
   npm run cluster -- --raft-port 7100 --http-port 8100
-  npm run cluster -- --chaos                  inject random faults
-  npm run --silent cluster -- --json          print a line of JSON for each event
+  npm run cluster -- --chaos            inject random faults
+  npm run --silent cluster -- --json    print a line of JSON for each event
 
 Exit codes:
   0  stopped normally

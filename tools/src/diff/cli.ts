@@ -31,16 +31,18 @@ interface Options {
 }
 
 const HELP = `
-The page shows the later part's change notes, then the files that its chapter teaches.
-Tests, READMEs and plumbing are collapsed at the bottom. For an exercise or a part of
-your own, the page opens on every source file that differs, except in src/operation.
-The page is written to timelines/diff/ and opens in your browser.
+The page shows the later part's change notes, then the files that its chapter
+teaches. Tests, READMEs and plumbing are collapsed at the bottom. For an
+exercise or a part of your own, the page opens on every source file that
+differs, except in src/operation. The page is written to timelines/diff/ and
+opens in your browser.
 
 Examples:
-  npm run diff -- part1 part2                  everything that part 2 changes
-  npm run diff -- part2 part3 --file raft.ts   a single file
+  npm run diff -- part1 part2                 everything that part 2 changes
+  npm run diff -- part2 part3 --file raft.ts  a single file
   npm run diff -- part1 part3 --no-open --out changes.html
-  npm run diff -- part1 exercises/part1        your code next to the solution (asks first)
+  npm run diff -- part1 exercises/part1       your code next to the solution
+                                              (asks first)
 
 Exit codes:
   0  the page was written

@@ -56,12 +56,15 @@ const HELP = `
 Each bug is a small change to a part, and is stored as a diff in tools/gallery/.
 
 Examples:
-  npm run gallery -- list                  list the bugs
-  npm run gallery -- show figure-8         show what a bug violates, and its diff
-  npm run gallery -- run figure-8          find a failing schedule and show its timeline
-  npm run gallery -- run --all             search for every bug
-  npm run gallery -- run --all --json      print rows of { name, found, seeds, invariant }
-  npm run gallery -- shortest figure-8     find and save the shortest counterexample
+  npm run gallery -- list               list the bugs
+  npm run gallery -- show figure-8      show what a bug violates, and its diff
+  npm run gallery -- run figure-8       find a failing schedule and show its
+                                        timeline
+  npm run gallery -- run --all          search for every bug
+  npm run gallery -- run --all --json   print rows of { name, found, seeds,
+                                        invariant }
+  npm run gallery -- shortest figure-8  find and save the shortest
+                                        counterexample
 
 Exit codes:
   0  every requested bug was found

@@ -39,19 +39,21 @@ const WATCH_SEEDS = 500
 const SCENARIO_SEEDS = 10
 
 const HELP = `
-Runs the part's own tests stage by stage, each scenario with ten seeds, and then checks
-many random fault schedules. Grading stops at the first failure. Time is virtual and the
-seeds are fixed, so the same code always gets the same grade.
+Runs the part's own tests stage by stage, each scenario with ten seeds, and then
+checks many random fault schedules. Grading stops at the first failure. Time is
+virtual and the seeds are fixed, so the same code always gets the same grade.
 
-With --class, it runs every test on each student's own code, and prints a mark from 0 to
-100 and a status for each. The directory has a subdirectory per student, or is a Canvas
-download. Their code runs with your rights; see "Marking a class" in docs/exercises.md.
+With --class, it runs every test on each student's own code, and prints a mark
+from 0 to 100 and a status for each. The directory has a subdirectory per
+student, or is a Canvas download. Their code runs with your rights; see "Marking
+a class" in docs/exercises.md.
 
 Examples:
-  npm run grade -- exercises/part1                      show progress and the first failure
-  npm run grade -- exercises/part1 --watch              grade again on every save
-  npm run grade -- exercises/part1 --open               open the failure's timeline
-  npm run grade -- exercises/part1 --seeds 10000        try more fault schedules
+  npm run grade -- exercises/part1                show progress and the first
+                                                  failure
+  npm run grade -- exercises/part1 --watch        grade again on every save
+  npm run grade -- exercises/part1 --open         open the failure's timeline
+  npm run grade -- exercises/part1 --seeds 10000  try more fault schedules
   npm run grade -- exercises/part1 --json --junit grade.xml
   npm run -s grade -- part2 --class submissions > marks.csv
 
@@ -165,7 +167,9 @@ async function gradeWithProgress(
     },
     onGrade: (graded) => {
       onGrade(graded)
-      task = 'searching for a counterexample'
+      const { mistake: suspect, kind } = graded.failure ?? {}
+      if (suspect && !kind) printError('\nsearching for a counterexample …')
+      task = 'searching'
       schedules = 0
     },
   }).finally(progress.stop)

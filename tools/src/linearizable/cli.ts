@@ -62,8 +62,8 @@ interface ResultRow {
 const COMMAND = invocationName('npm run linearizable --')
 
 const HELP = `
-Each file contains events as NDJSON or a JSON array, or is a Jepsen history.edn, history.txt
-or jepsen.log. Lines without an operation are skipped and counted.
+Each file contains events as NDJSON or a JSON array, or is a Jepsen history.edn,
+history.txt or jepsen.log. Lines without an operation are skipped and counted.
 
 Examples:
   ${COMMAND} history.ndjson
@@ -75,7 +75,8 @@ Exit codes:
   0  every history is linearizable
   1  at least one history is not linearizable
   2  a file is invalid or too large, or an option is invalid
-  3  at least one verdict is unknown: not enough time or memory, or lines may be missing`
+  3  at least one verdict is unknown: not enough time or memory, or lines may be
+     missing`
 
 const EXIT_CODES: Readonly<Record<Verdict, number>> = {
   linearizable: 0,

@@ -18,17 +18,18 @@ interface Options {
 }
 
 const HELP = `
-Edit the earliest part that has the code, then run this command. It merges the edit into each
-later part, following renamed variables and moved lines. Then it updates what depends on the
-parts: the patches in tools/gallery and tools/variations, the chapters' excerpts and changes,
-other quotes of the code, and the gallery's stored runs. A conflict leaves markers in its file.
-Resolve it, and run the command again.
+Edit the earliest part that has the code, then run this command. It merges the
+edit into each later part, following renamed variables and moved lines. Then it
+updates what depends on the parts: the patches in tools/gallery and
+tools/variations, the chapters' excerpts and changes, other quotes of the code,
+and the gallery's stored runs. A conflict leaves markers in its file. Resolve
+it, and run the command again.
 
 Examples:
-  npm run propagate                       start from the earliest edited part
-  npm run propagate -- part5              ignore the edits in parts 1 to 4
-  npm run propagate -- --base HEAD~1      the edit is already committed
-  npm run propagate -- --record           the parts are meant to differ in this way
+  npm run propagate                   start from the earliest edited part
+  npm run propagate -- part5          ignore the edits in parts 1 to 4
+  npm run propagate -- --base HEAD~1  the edit is already committed
+  npm run propagate -- --record       the parts are meant to differ in this way
 
 Exit codes:
   0  done

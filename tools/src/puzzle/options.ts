@@ -27,18 +27,21 @@ const SELECTORS = ['puzzle', 'difficulty', 'part', 'seed'] as const
 export const EXIT_UNSOLVED = 1
 
 const HELP = `
-Each puzzle is a part with one real-world bug in it, plus a run in which that bug violates an
-invariant. Your job is to find the line. Easier puzzles come first, and none is repeated.
-Progress is saved in puzzles/progress.json.
+Each puzzle is a part with one real-world bug in it, plus a run in which that
+bug violates an invariant. Your job is to find the line. Easier puzzles come
+first, and none is repeated. Progress is saved in puzzles/progress.json.
 
 Examples:
-  npm run puzzle                                 show the current puzzle, or open the next
-  npm run puzzle -- --hint                       reveal the next of three hints
-  npm run puzzle -- --solve src/raft.ts:120      guess a line
-  npm run puzzle -- --again                      rerun with your edits
-  npm run puzzle -- --give-up                    show the bug and where it has been seen
-  npm run puzzle -- --next --part part2          skip to another puzzle from part 2
-  npm run puzzle -- --puzzle 7 --seed 100        open puzzle 7 with a different failing run
+  npm run puzzle                             show the current puzzle, or open
+                                             the next
+  npm run puzzle -- --hint                   reveal the next of three hints
+  npm run puzzle -- --solve src/raft.ts:120  guess a line
+  npm run puzzle -- --again                  rerun with your edits
+  npm run puzzle -- --give-up                show the bug and where it has been
+                                             seen
+  npm run puzzle -- --next --part part2      skip to another puzzle from part 2
+  npm run puzzle -- --puzzle 7 --seed 100    open puzzle 7 with a different
+                                             failing run
 
 Exit codes:
   0  the puzzle was shown, the guess is right, or the run now passes

@@ -33,21 +33,33 @@ interface Options extends InputLimits {
 
 const EXAMPLES = `
 Examples:
-  raft-testlog-viz run.log                    write one page per test in the log
-  raft-testlog-viz n1.log n2.log n3.log       merge a cluster's logs, such as etcd's
-  journalctl -u etcd | raft-testlog-viz       read logs as an operator saved them
+  raft-testlog-viz run.log                     write one page per test in the
+                                               log
+  raft-testlog-viz n1.log n2.log n3.log        merge a cluster's logs, such as
+                                               etcd's
+  journalctl -u etcd | raft-testlog-viz        read logs as an operator saved
+                                               them
   raft-testlog-viz --check --field server=node_id *.log
   raft-testlog-viz --test 'comes back' --open run.log
   raft-testlog-viz --compare seed-7.log seed-8.log
-                                              show where two runs of a test diverge
-  go test -v -run Election | raft-testlog-viz read logs from the original Go version
+                                               show where two runs of a test
+                                               diverge
+  go test -v -run Election | raft-testlog-viz  read logs from the original Go
+                                               version
 
-With more than 100 tests, the pages load their script and stylesheet from shared files.
+With more than 100 tests, the pages load their script and stylesheet from shared
+files.
 
-Exit codes: 0 if the pages were written; 1 if a log is unreadable, contains no events,
-exceeds a limit, or has no test that matches --test.
-With --check: 0 no violation, 1 violation, 2 unreadable log or bad usage, 3 nothing could
-be checked.
+Exit codes:
+  0  the pages were written
+  1  a log is unreadable, contains no events, exceeds a limit, or has no test
+     that matches --test
+
+Exit codes with --check:
+  0  no violation
+  1  violation
+  2  unreadable log or bad usage
+  3  nothing could be checked
 `
 
 const MAX_LISTED_TESTS = 50
