@@ -43,10 +43,13 @@ export function fitToTerminal(
   return columns ? wrapText(escaped, columns, column) : escaped
 }
 
-/** @returns a function that counts the terminal rows printed since this call. */
-export function markScreen(): () => number {
+/**
+ * @returns a function that tells whether the next line has since scrolled off a terminal's
+ *   screen, or will after some more rows.
+ */
+export function markScreen(): (moreRows: number) => boolean {
   const start = rowCount
-  return () => rowCount - start
+  return (moreRows) => rowCount - start + moreRows > (process.stdout.rows || Infinity)
 }
 
 function write(stream: NodeJS.WriteStream, text: string): void {

@@ -7,9 +7,9 @@ import { STYLE_CODE } from './styles.ts'
 
 /** Indentation, including a diff's sign or an excerpt's line number. */
 const MARGIN = /^[ >]*\d+ \| *|^ *(?:[+-] +)?/
-/** With less room than this, a line continues near the left edge instead. */
+/** With less room than this, the text goes below its label, near the left edge. */
 const MIN_TEXT_WIDTH = 20
-const NARROW_COLUMN = 4
+const NARROW_COLUMN = 8
 /** One character, with the codes that style it. */
 const CELL = `(?:${STYLE_CODE}*[^\u001b])`
 /** A Unicode noncharacter, which stands in for the spaces that must not break. */
@@ -41,16 +41,18 @@ function wrapLine(line: string, width: number, labelWidth?: number): string {
   const plain = stripVTControlCharacters(line)
   if (plain.length <= width) return line
   const margin = labelWidth ?? MARGIN.exec(plain)?.[0].length ?? 0
-  const column = width - margin < MIN_TEXT_WIDTH ? NARROW_COLUMN : margin
+  const isCramped = width - margin < MIN_TEXT_WIDTH
+  const column = isCramped ? NARROW_COLUMN : margin
   const room = width - column
   if (room < MIN_TEXT_WIDTH) return line
   const glued = glueSpaces(line)
-  const [label = ''] = new RegExp(`^${CELL}{${column}}`, 'u').exec(glued) ?? []
+  const [label = ''] = new RegExp(`^${CELL}{${margin}}`, 'u').exec(glued) ?? []
   const words = glued.slice(label.length).replace(/\S+/g, (word) => fitWord(word, room))
   const rows = loadWrapper().boxWrap(words, room).split('\n')
   // Without its sign, the rest of a changed line would pass for a diff's context.
   const indent = (/^ *[+-](?= )/.exec(plain.slice(0, column))?.[0] ?? '').padEnd(column)
-  return (label + rows.join(`\n${indent}`)).replaceAll(GLUE, ' ')
+  const start = isCramped ? `${label.trimEnd()}\n${indent}` : label
+  return (start + rows.join(`\n${indent}`)).replaceAll(GLUE, ' ')
 }
 
 /** A path gets its spaces from an argument, or from one of these two directories. */
@@ -66,7 +68,8 @@ function glueSpaces(line: string): string {
 
 /** Splits a long value, such as an RPC's entries. A path, link or command runs over. */
 function fitWord(word: string, room: number): string {
-  if (word.length <= room || word.includes('/') || word.includes(GLUE)) return word
+  const isPath = word.includes('/') && !word.includes('{')
+  if (word.length <= room || isPath || word.includes(GLUE)) return word
   return (
     word.match(new RegExp(`${CELL}{1,${room}}${STYLE_CODE}*`, 'gu'))?.join(' ') ?? word
   )

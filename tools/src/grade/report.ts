@@ -35,15 +35,14 @@ export function printGrade(grade: Grade): () => void {
       printLine(colorize('yellow', `          not checked yet: ${unchecked.join(', ')}`))
   }
   if (steps.some(({ unchecked }) => unchecked)) printLine(`\n${UNCHECKED_NOTE}`)
-  const countRows = markScreen()
+  const scrollsAway = markScreen()
   for (const paragraph of diagnoses) printLine(`\n${paragraph}`)
   if (failure) printFailure(failure)
   const score = colorize('bold', `${exercise}: ${percent}%`)
   if (percent === 100) printLine(`\n${score}, all stages pass`)
   else printLine(`\n${colorize('dim', PERCENT_NOTE)}\n${score}`)
   return () => {
-    const { rows } = process.stdout
-    if (rows && countRows() + TRAILING_ROWS > rows) printRecap(grade)
+    if (scrollsAway(TRAILING_ROWS)) printRecap(grade)
   }
 }
 
@@ -55,8 +54,7 @@ function printRecap({ exercise, steps, percent, failure, diagnoses }: Grade): vo
   printLine(`\n${colorize('bold', verdict)}\n${colorize(['red', 'bold'], why)}`)
   if (suspect) printRow('look at     ', suspect)
   if (command) printVerbatim(`reproduce   ${command}`)
-  if (diagnoses)
-    printLine('Scroll up for the type errors or warnings, which may explain it.')
+  if (diagnoses?.[0]) printRow('see above   ', diagnoses[0].replace(/\n.*/s, ''))
 }
 
 /** Prints the counterexample, or says that none was found. */

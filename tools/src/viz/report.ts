@@ -68,12 +68,11 @@ export function formatText(
   isCheck: boolean,
 ): string {
   const width = pages.reduce((max, { status }) => Math.max(max, status.length), 0)
+  const indent = ' '.repeat(width + 2)
   const lines = pages.flatMap((page) => {
     const { analysis } = page
     const isCluster = page.source === 'cluster' || page.status === 'log'
     const details = [
-      pathToFileURL(page.file).href,
-      ...(isCluster ? termTable(analysis.terms) : []),
       ...failureLines(page),
       ...findingLines(analysis),
       ...(isCluster || isCheck ? coverageLines(page) : []),
@@ -81,9 +80,11 @@ export function formatText(
     return [
       fitToTerminal(
         `${colorize(statusColor(page), page.status.padEnd(width))}  ${singleLine(page.test)}`,
-        width + 2,
+        indent.length,
       ),
-      ...details.map((line) => `${' '.repeat(width)}  ${line}`),
+      indent + pathToFileURL(page.file).href,
+      ...(isCluster ? termTable(analysis.terms, indent) : []),
+      ...details.map((line) => indent + line),
     ]
   })
   lines.push(`${summarizePages(pages)}${skipped > 0 ? `; ${skippedText(skipped)}` : ''}`)
@@ -134,7 +135,7 @@ function coverageLines({ status, analysis }: TimelinePage): string[] {
   ]
 }
 
-function termTable(terms: readonly TermSummary[]): string[] {
+function termTable(terms: readonly TermSummary[], indent: string): string[] {
   if (terms.length === 0) return []
   const shown = terms.slice(-MAX_TERMS)
   const days = new Set(shown.map(({ time }) => Math.floor(time / DAY_MS)))
@@ -142,15 +143,14 @@ function termTable(terms: readonly TermSummary[]): string[] {
   const widths = HEADINGS.map((_, i) =>
     Math.max(...rows.map((row) => row[i]?.length ?? 0)),
   )
-  const lines = rows.map((row) =>
-    row
-      .map((cell, i) => cell.padEnd(widths[i] ?? 0))
-      .join('  ')
-      .trimEnd(),
-  )
+  const lines = rows.map((row) => {
+    const cells = row.slice(0, -1).map((cell, i) => cell.padEnd(widths[i] ?? 0))
+    const label = `${indent}${cells.join('  ')}  `
+    return fitToTerminal(`${label}${row.at(-1)}`.trimEnd(), label.length)
+  })
   const hiddenCount = terms.length - shown.length
   if (hiddenCount > 0)
-    lines.push(`… and ${hiddenCount} earlier terms; --json lists every leader`)
+    lines.push(`${indent}… and ${hiddenCount} earlier terms; --json lists every leader`)
   return lines
 }
 
