@@ -191,7 +191,7 @@ function startWarm(folder: string) {
 }
 
 /** The working directory and environment that a user would have. */
-function userShellOptions(folder: string) {
+export function userShellOptions(folder: string) {
   const env = Object.entries(process.env).filter(([name]) => isUserVariable(name))
   return {
     cwd: folder,

@@ -1,0 +1,112 @@
+// @module-tag slow
+/** What the main commands leave on a terminal's screen. */
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
+import { ROOT } from '../../src/cli/root.ts'
+import { ScratchRepo } from '../docs/scratch.ts'
+import { quote } from '../quote.ts'
+import { runInTerminal } from './pseudo-terminal.ts'
+
+const CTRL_C = '\x03'
+const BAR = /[░█]/
+const BECOME_LEADER = quote('part1/src/raft.ts', '  private becomeLeader(): void {')
+const MAY_VOTE = quote(
+  'part1/src/raft.ts',
+  '(this.votedFor === null || this.votedFor === args.candidateId)',
+)
+
+const overlongLines = (text: string) =>
+  text.split('\n').filter(({ length }) => length > 80)
+
+// The options of `script` differ on other systems.
+describe.runIf(process.platform === 'linux')('in an 80×24 terminal', () => {
+  let scratch: ScratchRepo
+  const path = (file: string) => join(scratch.folder, file)
+  const start = (command: string) => runInTerminal(scratch.folder, command)
+
+  beforeAll(async () => {
+    scratch = new ScratchRepo(ROOT)
+    // A line on the screen stands in for the browser.
+    writeFileSync(
+      path('tools/src/cli/open.ts'),
+      "export const openPage = (url) => process.stdout.write('opens ' + url + '\\n')",
+    )
+    await scratch.run('npm run exercise -- part1')
+    const solution = readFileSync(path('part1/src/raft.ts'), 'utf8')
+    writeFileSync(
+      path('exercises/part1/src/raft.ts'),
+      solution.replace(MAY_VOTE, 'true'),
+    )
+  })
+  afterEach(() => scratch.undo())
+  afterAll(() => scratch.remove())
+
+  test('the first log is in color, and wraps under its text', async () => {
+    const terminal = start("./dotest.sh part1 'comes back' --no-open")
+    expect(await terminal.exit()).toEqual({
+      exitCode: 0,
+      written: expect.stringContaining('\x1b[1m'),
+    })
+    expect(terminal.scrollback()).not.toContain('␛')
+    expect(terminal.screen()).toMatch(/ term=4\n {37}voteGranted=true\n/)
+    expect(overlongLines(terminal.scrollback())).toEqual([
+      expect.stringMatching(/^test log {2}\/.*raft docs .*\.log$/),
+      expect.stringMatching(/^timeline {2}file:.*\.html$/),
+    ])
+  })
+
+  test.for([
+    ['./dotest.sh part1 --quick', /\npart1: \d+ passed\nSlow tests .*$/],
+    ['npm run -s explore -- part1 --seeds 100', /\npart1: 100 seeds, no violations$/],
+  ] as const)('a console.log leaves no bar behind in %s', async ([command, verdict]) => {
+    scratch.change('part1/src/raft.ts', [` ${BECOME_LEADER}`, "+console.log('leading')"])
+    const terminal = start(command)
+    const { written } = await terminal.exit()
+    expect(written.slice(written.search(BAR))).toContain('leading')
+    expect(terminal.scrollback()).not.toMatch(BAR)
+    expect(terminal.screen()).toMatch(verdict)
+  })
+
+  test('no bar competes with the reader of a pipe', async () => {
+    const terminal = start('npm run -s explore -- part1 --seeds 20 | tee')
+    expect((await terminal.exit()).written).not.toMatch(BAR)
+    expect(terminal.screen()).toMatch(/no violations$/)
+  })
+
+  test('the gallery opens the run on the last screen', async () => {
+    const terminal = start('npm run -s gallery -- run vote-forgotten')
+    await terminal.exit()
+    expect(terminal.scrollback()).toContain('The shortest known run')
+    expect(terminal.scrollback()).not.toContain('␛')
+    expect(terminal.screen()).toMatch(/\nTimeline: (.*)\nopens \1$/)
+  })
+
+  test('the grader ends with its hint, and keeps one tab up to date', {
+    tags: 'real-time',
+  }, async () => {
+    const terminal = start('npm run -s grade -- exercises/part1 --watch --open')
+    await terminal.shows('End of run 1')
+    appendFileSync(path('exercises/part1/src/raft.ts'), '\n')
+    await terminal.shows('End of run 2')
+    expect(terminal.scrollback()).toMatch(/\n━{80}\nRun 2 at /)
+    expect(terminal.screen()).toMatch(/14%.*\nrequestVote: .*\nlook at .*\nreproduce /s)
+    const opened = terminal.scrollback().match(/(?<=^opens ).*/gm)
+    expect(opened).toHaveLength(1)
+    const page = await fetch(`${opened}`)
+    expect(await page.text()).toMatch(/<title>[^<]*counterexample/)
+    terminal.type(CTRL_C)
+    expect((await terminal.exit()).exitCode).toBe(130)
+  })
+
+  test.for([
+    ['npm run -s diff -- part1 exercises/part1', '[y/N]'],
+    ['./raft.sh part4 put color', 'Ctrl-D'],
+  ] as const)('%s prompts, and Ctrl-C ends it quietly', async ([command, prompt]) => {
+    const terminal = start(command)
+    await terminal.shows(prompt)
+    terminal.type(CTRL_C)
+    expect((await terminal.exit()).exitCode).toBe(130)
+    expect(terminal.screen()).toMatch(/^.*\n?\^C$/)
+  })
+})
