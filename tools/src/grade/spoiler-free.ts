@@ -1,6 +1,6 @@
 /** Writes a copy of a chapter that doesn't give away the solution. */
 import { readFileSync } from 'node:fs'
-import { dirname, join, relative } from 'node:path'
+import { dirname, join, posix, relative } from 'node:path'
 import { writeFileAtomic } from '../cli/atomic-write.ts'
 import { bodyTexts } from '../exercise/bodies.ts'
 import {
@@ -32,7 +32,7 @@ export async function writeSpoilerFreeChapter(
   const docsDir = join(root, 'docs')
   const file = join(outDir, `${part}.md`)
   const text = readFileSync(join(docsDir, `${part}.md`), 'utf8')
-  const exercisePath = relative(root, folder).replaceAll('\\', '/')
+  const exercisePath = toLink(relative(root, folder))
   const redacted = hideSolutionQuotes(
     hideSolutionBlocks(text, exerciseMethods(root)),
     readSolution(root, part),
@@ -101,12 +101,17 @@ function solutionSymbols(root: string, part: string): string[] {
     .flatMap((method) => [method.symbol, ...helperSymbols(method)])
 }
 
+/** A space would end a Markdown link. */
+function toLink(path: string): string {
+  return encodeURI(path.replaceAll('\\', '/'))
+}
+
 /** Rewrites relative links so that they work from another folder. */
 function rebaseLinks(text: string, docsDir: string): string {
   const targets = new Set(parseLinks(text).map(({ target }) => target))
   const fileLinks = [...targets].filter((target) => !/^(\w+:|#)/.test(target))
   return fileLinks.reduce((result, target) => {
-    const rebased = join(docsDir, target).replaceAll('\\', '/')
+    const rebased = posix.join(toLink(docsDir), target)
     return result
       .replaceAll(`](${target})`, `](${rebased})`)
       .replaceAll(`"${target}"`, `"${rebased}"`)

@@ -82,14 +82,14 @@ test('the spoiler-free chapter hides the solution’s code', () => {
 })
 
 test('the spoiler-free chapter neither quotes nor links to the solution', async () => {
-  const folder = newFolderPath('part1')
+  const folder = join(newFolderPath('part1'), 'with a space')
   const outDir = join(folder, 'out')
   await writeSpoilerFreeChapter({ root: ROOT, folder, outDir }, 'part1', 'Heartbeats')
   const chapterCopy = readFileSync(join(outDir, 'part1.md'), 'utf8')
   expect(chapterCopy).not.toMatch(/Math\.floor|observeTerm\(reply/)
   expect(chapterCopy).toContain('`observeTerm` comes first')
   const [, link = ''] = /\]\((\S+raft\.ts)\)/.exec(chapterCopy) ?? []
-  expect(join(outDir, link)).toBe(join(folder, 'src/raft.ts'))
+  expect(join(outDir, decodeURI(link))).toBe(join(folder, 'src/raft.ts'))
 })
 
 test('the spoiler-free chapter hides the helpers of a method to write', async () => {
