@@ -107,7 +107,7 @@ export async function showFinding(
   const { violation, foundWithSeed, schedule, replay, part } = finding
   const isHanging = hadToBeKilled({ violation, hasInfiniteLoop })
   const timeSuffix = isHanging ? '' : ` after ${formatMs(violation.atMs)}`
-  printLine(`Seed ${foundWithSeed} breaks ${part}${timeSuffix}:\n`)
+  printLine(`\nSeed ${foundWithSeed} breaks ${part}${timeSuffix}:\n`)
   printLine(`  ${violation.message}`)
   showDefinition(violation.invariant)
   printLine('')

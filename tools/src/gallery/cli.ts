@@ -179,7 +179,6 @@ async function runOne(
     if (finding) {
       await printShortestRun(bug, resolve(options.outDir))
       // The run that opens in the browser comes last, so that it stays on the screen.
-      printLine('')
       await showFinding(finding, { outDir: resolve(options.outDir), open: options.open })
     } else {
       printLine(`\nNot found in ${row.seeds} seeds.`)

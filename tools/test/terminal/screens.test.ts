@@ -71,7 +71,7 @@ describe.runIf(process.platform === 'linux')('in an 80×24 terminal', () => {
   test('no bar competes with the reader of a pipe', async () => {
     const terminal = start('npm run -s explore -- part1 --seeds 20 | tee')
     expect((await terminal.exit()).written).not.toMatch(BAR)
-    expect(terminal.screen()).toMatch(/no violations$/)
+    expect(terminal.screen()).toMatch(/^part1: 20 seeds, no violations\n/)
   })
 
   test('the gallery opens the run on the last screen', async () => {

@@ -112,5 +112,5 @@ test('--help shows examples and what the exit codes mean', async () => {
   const { exitCode, stdout } = await runViz(['--help'], newTempDir())
   expect(exitCode).toBe(0)
   expect(stdout).toMatch(/Examples:\n.*raft-testlog-viz run\.log/)
-  expect(stdout).toContain('Exit codes: 0')
+  expect(stdout).toContain('Exit codes:\n  0  ')
 })
