@@ -33,6 +33,10 @@ export class PrivateWebServer {
     return `http://${LOOPBACK}:${this.port}/${this.token}/`
   }
 
+  close(): void {
+    this.server.close().closeAllConnections()
+  }
+
   private get port(): number {
     return (this.server.address() as AddressInfo).port
   }

@@ -15,6 +15,7 @@ export interface TimelineServer {
   notifyNewRun(): void
   /** A file's URL. Relative links work the same way as on disk. */
   urlFor(file: string): string
+  close(): void
 }
 
 /** @param root the repository's folder. */
@@ -39,7 +40,7 @@ export async function startTimelineServer(root: string): Promise<TimelineServer>
       `/${token}/after/${runCount}`,
     )
   })
-  const { address } = await PrivateWebServer.start(app)
+  const web = await PrivateWebServer.start(app)
   return {
     notifyNewRun() {
       runCount += 1
@@ -48,8 +49,9 @@ export async function startTimelineServer(root: string): Promise<TimelineServer>
     },
     urlFor: (file) => {
       const names = relative(outputRoot, file).split(sep)
-      return address + names.map(encodeURIComponent).join('/')
+      return web.address + names.map(encodeURIComponent).join('/')
     },
+    close: () => web.close(),
   }
 }
 

@@ -18,7 +18,7 @@ export interface WatchOptions {
   readonly onSave?: (paths: readonly string[]) => Promise<void>
 }
 
-/** Reruns a test on every save. Returns only if the first run is a usage error. */
+/** Calls `run` on every save. Returns only if the first run is a usage error. */
 export async function rerunOnSave(options: WatchOptions): Promise<number> {
   const { root, part, run, open, onSave } = options
   const watcher = new FileWatcher(join(root, part))
@@ -33,16 +33,19 @@ export async function rerunOnSave(options: WatchOptions): Promise<number> {
     if (openedUrl !== address) await open(address)
     openedUrl = address
   }
+  // Either of these would keep the process alive after an error.
+  const close = () => {
+    watcher.close()
+    server?.close()
+  }
+  try {
   for (let runNumber = 1; ; runNumber += 1) {
     const nextSave = watcher.next().then(async (paths) => {
       await onSave?.(paths)
       return paths
     })
     const exitCode = await run(show)
-    if (runNumber === 1 && exitCode === EXIT_USAGE) {
-      watcher.close()
-      return exitCode
-    }
+    if (runNumber === 1 && exitCode === EXIT_USAGE) return exitCode
     // A long run scrolls its heading away, so the last line identifies it too.
     const footer = `Watching ${part} for changes. Press Ctrl-C to stop.`
     printLine(colorize('dim', `\nEnd of run ${runNumber}. ${footer}`))
@@ -52,4 +55,7 @@ export async function rerunOnSave(options: WatchOptions): Promise<number> {
     const heading = `Run ${runNumber + 1} at ${time}: ${names} was saved.`
     printLine(`\n${rule}\n${colorize('bold', heading)}\n`)
   }
+  } finally {
+ close()
+ }
 }

@@ -99,6 +99,13 @@ describe.runIf(process.platform === 'linux')('in an 80×24 terminal', () => {
     expect((await terminal.exit()).exitCode).toBe(130)
   })
 
+  test('an error ends watch mode', async () => {
+    await scratch.run('npm run exercise -- part2 --fresh')
+    const terminal = start('npm run -s grade -- exercises/part2 --watch --junit README.md/report.xml')
+    expect((await terminal.exit()).exitCode).toBe(2)
+    expect(terminal.screen()).toMatch(/: 0%\nerror: /)
+  })
+
   test.for([
     ['npm run -s diff -- part1 exercises/part1', '[y/N]'],
     ['./raft.sh part4 put color', 'Ctrl-D'],
