@@ -8,7 +8,7 @@ export const useColor = supportsColor(process.stdout, process.env)
 /** The number of terminal rows that we have filled. */
 let rowCount = 0
 
-/** Prints text, which a terminal gets wrapped at words. */
+/** Prints text. In a terminal, it wraps at words. */
 export function printLine(text: string): void {
   write(process.stdout, fitToTerminal(text))
 }

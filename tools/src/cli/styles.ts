@@ -1,4 +1,4 @@
-/** The terminal styles that our code may use. No other escape code is printed. */
+/** The terminal styles that our code may use. Any other code in text is escaped. */
 
 /**
  * The codes that turn each style on and off. The colors are mid-tones of the 256-color

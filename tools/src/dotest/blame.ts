@@ -17,6 +17,8 @@ import { CancelledError, isRunaway, type PartTests, type TestFailure } from './t
 import { TrialRunner } from './trial-runner.ts'
 
 const MAX_LISTED_TESTS = 5
+/** Keeps the rest of a long name from looking like another test. */
+const HANGING_INDENT = 4
 const SHORT_COMMIT_LENGTH = 10
 
 export interface BlameOptions {
@@ -140,7 +142,7 @@ function printRuleTests(failures: readonly TestFailure[], areFixed: boolean): vo
   // A test that never finished didn't get to check its rule.
   const sorted = failures.toSorted((a, b) => Number(isRunaway(a)) - Number(isRunaway(b)))
   for (const { name } of sorted.slice(0, MAX_LISTED_TESTS))
-    printVerbatim(fitToTerminal(`  ${name}`, 4))
+    printVerbatim(fitToTerminal(`  ${name}`, HANGING_INDENT))
   const omittedCount = failures.length - MAX_LISTED_TESTS
   if (omittedCount > 0) printLine(`  and ${omittedCount} more`)
 }

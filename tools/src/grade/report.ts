@@ -10,7 +10,10 @@ import { defineInvariant } from '../testlog/invariants.ts'
 import type { GradeFailure } from './failure.ts'
 import type { Grade, GradeStep } from './grade.ts'
 
-const UNCHECKED_NOTE = `A test fails when that code runs beside our versions of the later methods. It may have a bug, or ours may not fit the fields that you added. The grader checks it once you've finished those methods.`
+const UNCHECKED_NOTE =
+  'A test fails when that code runs beside our versions of the later methods. ' +
+  'It may have a bug, or ours may not fit the fields that you added. ' +
+  "The grader checks it once you've finished those methods."
 const PERCENT_NOTE = 'The percentage is your progress through the stages, not a mark.'
 
 /** The rows that may follow a report: the watcher's last lines, or the shell's prompt. */
