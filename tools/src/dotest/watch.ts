@@ -39,23 +39,23 @@ export async function rerunOnSave(options: WatchOptions): Promise<number> {
     server?.close()
   }
   try {
-  for (let runNumber = 1; ; runNumber += 1) {
-    const nextSave = watcher.next().then(async (paths) => {
-      await onSave?.(paths)
-      return paths
-    })
-    const exitCode = await run(show)
-    if (runNumber === 1 && exitCode === EXIT_USAGE) return exitCode
-    // A long run scrolls its heading away, so the last line identifies it too.
-    const footer = `Watching ${part} for changes. Press Ctrl-C to stop.`
-    printLine(colorize('dim', `\nEnd of run ${runNumber}. ${footer}`))
-    const names = (await nextSave).map((path) => relative(root, path)).join(', ')
-    const rule = '━'.repeat(process.stdout.columns || 80)
-    const time = new Date().toLocaleTimeString('en-GB')
-    const heading = `Run ${runNumber + 1} at ${time}: ${names} was saved.`
-    printLine(`\n${rule}\n${colorize('bold', heading)}\n`)
-  }
+    for (let runNumber = 1; ; runNumber += 1) {
+      const nextSave = watcher.next().then(async (paths) => {
+        await onSave?.(paths)
+        return paths
+      })
+      const exitCode = await run(show)
+      if (runNumber === 1 && exitCode === EXIT_USAGE) return exitCode
+      // A long run scrolls its heading away, so the last line identifies it too.
+      const footer = `Watching ${part} for changes. Press Ctrl-C to stop.`
+      printLine(colorize('dim', `\nEnd of run ${runNumber}. ${footer}`))
+      const names = (await nextSave).map((path) => relative(root, path)).join(', ')
+      const rule = '━'.repeat(process.stdout.columns || 80)
+      const time = new Date().toLocaleTimeString('en-GB')
+      const heading = `Run ${runNumber + 1} at ${time}: ${names} was saved.`
+      printLine(`\n${rule}\n${colorize('bold', heading)}\n`)
+    }
   } finally {
- close()
- }
+    close()
+  }
 }

@@ -101,7 +101,9 @@ describe.runIf(process.platform === 'linux')('in an 80×24 terminal', () => {
 
   test('an error ends watch mode', async () => {
     await scratch.run('npm run exercise -- part2 --fresh')
-    const terminal = start('npm run -s grade -- exercises/part2 --watch --junit README.md/report.xml')
+    const terminal = start(
+      'npm run -s grade -- exercises/part2 --watch --junit README.md/report.xml',
+    )
     expect((await terminal.exit()).exitCode).toBe(2)
     expect(terminal.screen()).toMatch(/: 0%\nerror: /)
   })
