@@ -2,10 +2,8 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { sourcePageFor } from '../../docs/.vitepress/source-pages.ts'
 import { ROOT } from '../../tools/src/cli/root.ts'
-import { readChapterPassages } from '../../tools/src/diff/chapter.ts'
 import { compareParts } from '../../tools/src/diff/compare.ts'
-import { readChangeNote } from '../../tools/src/diff/note.ts'
-import { linkOnPage, renderDiffPage } from '../../tools/src/diff/page.ts'
+import { renderDiffPage } from '../../tools/src/diff/page.ts'
 import { chapterDiff, type PartDiff } from './pages.ts'
 
 const SITE_FONT =
@@ -13,14 +11,8 @@ const SITE_FONT =
 
 /** Writes the page of `npm run diff`, with its links pointing at the site's chapters. */
 export function writeDiff({ from, to }: PartDiff, outDir: string): void {
-  const comparison = compareParts(ROOT, from, to)
-  const urlOf = (target: string) => linkOnPage(comparison, target) ?? siteUrl(target)
-  const note = readChangeNote(ROOT, to, urlOf)
-  const passages = readChapterPassages(ROOT, to, 'docs').map((passage) => ({
-    ...passage,
-    href: siteUrl(passage.href),
-  }))
-  const html = renderDiffPage(comparison, note ? [note] : [], passages, {
+  const html = renderDiffPage(ROOT, compareParts(ROOT, from, to), {
+    urlOf: siteUrl,
     home: { text: 'Raft in TypeScript', href: '../../' },
     links: linksFrom(Number(to.slice('part'.length))),
     style: siteStyle(),

@@ -17,6 +17,8 @@ import {
 import { printError, printLine } from '../../tools/src/cli/print.ts'
 import { ROOT } from '../../tools/src/cli/root.ts'
 import { unbroken } from '../../tools/src/cli/wrap.ts'
+import { checkOutline } from '../../tools/src/diff/check-outline.ts'
+import { OUTLINES } from '../../tools/src/diff/outlines.ts'
 import { loadPart } from '../../tools/src/explore/load.ts'
 import { applyChange, changeBlocks } from '../../tools/src/markdown/changes.ts'
 import { markdownFiles } from '../../tools/src/markdown/files.ts'
@@ -70,6 +72,13 @@ function staleQuotes(): string[] {
   return [...inTests, ...inEquivalents]
 }
 
+function staleOutlines(): string[] {
+  return Object.entries(OUTLINES).flatMap(([part, outline], i, all) => {
+    const previous = all[i - 1]?.[0]
+    return previous ? checkOutline(ROOT, previous, part, outline) : []
+  })
+}
+
 /** A rule's line appears in some part, and must then be in every later one. */
 function stalePlaygroundRules(): string[] {
   const parts = listParts(ROOT)
@@ -115,6 +124,7 @@ const CHECKS: Record<string, () => string[] | Promise<string[]>> = {
   'gallery and variation patches': () => stalePatches(ROOT),
   'changes in the chapters': staleChangeBlocks,
   'quotes in tests and equivalent mutants': staleQuotes,
+  'the diffs’ steps': staleOutlines,
   'the playground’s rules': stalePlaygroundRules,
   'the model checker’s review': unreviewedClasses,
 }

@@ -1,15 +1,13 @@
 /** Uses excerpt markers to find the chapter passages that explain a piece of code. */
-import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { headingAnchor } from '../markdown/anchor.ts'
 import { parseCodeBlocks, parseHeadings } from '../markdown/read.ts'
-import { findDefinitions } from '../source/definitions.ts'
+import { findDeclarations } from './declarations.ts'
+import { readMarkdown } from './links.ts'
 
 /** A paragraph of a chapter that has an excerpt under it. */
 export interface ChapterPassage {
+  readonly part: string
   /** The heading above it. */
   readonly heading: string
-  readonly href: string
   /** The file in the part, and the symbol in the file. */
   readonly path: string
   readonly symbol: string
@@ -20,37 +18,28 @@ export interface ChapterPassage {
 /** `excerpt: part2/src/raft.ts#ConsensusModule.submit`; a test by its name in quotes. */
 const EXCERPT_MARKER = /^excerpt: (part\d+)\/([^#\s]+)#('[^']*'|\S+)/
 
-/**
- * The passages in a part's chapter that quote that part's own code.
- *
- * @param docsUrl the chapters' folder, relative to the page.
- */
-export function readChapterPassages(
-  root: string,
-  part: string,
-  docsUrl: string,
-): ChapterPassage[] {
-  const text = readIfExists(join(root, 'docs', `${part}.md`))
+/** The passages in a part's chapter that quote that part's own code. */
+export function readChapterPassages(root: string, part: string): ChapterPassage[] {
+  const text = readMarkdown(root, `docs/${part}.md`)
   const headings = parseHeadings(text)
   return parseCodeBlocks(text).flatMap(({ marker, firstLine, lines }) => {
     const [, excerptPart, path, symbol] = EXCERPT_MARKER.exec(marker) ?? []
     if (excerptPart !== part || path === undefined || symbol === undefined) return []
     const heading = headings.findLast(({ line }) => line < firstLine)?.text ?? part
-    const href = `${docsUrl}/${part}.md#${encodeURIComponent(headingAnchor(heading))}`
-    return { heading, href, path, symbol, lines }
+    return { part, heading, path, symbol, lines }
   })
 }
 
 /** A range of lines, from 1, that a passage explains. */
-export interface ExplainedRange {
+interface ExplainedRange {
   readonly passage: ChapterPassage
   readonly firstLine: number
   readonly lastLine: number
 }
 
 /**
- * The lines of a file that passages explain: a method as a whole, but for a class, which
- * is most of the file, only the lines of the excerpt.
+ * The lines of a file that passages explain: a declaration as a whole, but for a class,
+ * which is most of the file, only the lines of the excerpt.
  */
 export function explainedRanges(
   text: string,
@@ -59,13 +48,12 @@ export function explainedRanges(
 ): ExplainedRange[] {
   const filePassages = passages.filter((passage) => passage.path === path)
   if (filePassages.length === 0) return []
-  const definitions = findDefinitions(text, path)
+  const declarations = findDeclarations(text, path)
   const lines = text.split('\n').map((line) => line.trim())
   return filePassages.flatMap((passage) => {
-    const { symbol } = passage
-    const isMember = symbol.includes('.')
-    const definition = definitions.find(({ name }) => name === symbol)
-    const range = isMember ? definition : findLineRange(passage.lines, lines)
+    const range =
+      declarations.find(({ symbol }) => symbol === passage.symbol) ??
+      findLineRange(passage.lines, lines)
     return range ? [{ passage, ...range }] : []
   })
 }
@@ -77,12 +65,4 @@ function findLineRange(excerpt: readonly string[], lines: readonly string[]) {
   )
   if (start === -1 || excerpt.length === 0) return null
   return { firstLine: start + 1, lastLine: start + excerpt.length }
-}
-
-function readIfExists(file: string): string {
-  try {
-    return readFileSync(file, 'utf8')
-  } catch {
-    return ''
-  }
 }

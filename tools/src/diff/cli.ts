@@ -1,5 +1,5 @@
-/** Shows the differences between two parts, side by side, as a page. */
-import { dirname, join, relative, resolve, sep } from 'node:path'
+/** Shows the differences between two parts as a page. */
+import { join, resolve } from 'node:path'
 import { createInterface } from 'node:readline'
 import { pathToFileURL } from 'node:url'
 import type { Command } from 'commander'
@@ -10,9 +10,8 @@ import { openPage } from '../cli/open.ts'
 import { printError, printLine, printVerbatim } from '../cli/print.ts'
 import { ROOT } from '../cli/root.ts'
 import { writableFolder } from '../cli/writable.ts'
-import { basePartName, listParts, resolvePart } from '../parts/find.ts'
-import { currentPath } from '../parts/moved.ts'
-import { readChapterPassages } from './chapter.ts'
+import { basePartName } from '../parts/find.ts'
+import { findFile, readParts } from './arguments.ts'
 import {
   compareParts,
   filterComparison,
@@ -20,8 +19,7 @@ import {
   SKIP_REASON,
 } from './compare.ts'
 import { splitLesson } from './lesson.ts'
-import { readChangeNote } from './note.ts'
-import { linkOnPage, renderDiffPage, summarizeComparison } from './page.ts'
+import { renderDiffPage, summarizeComparison } from './page.ts'
 
 interface Options {
   readonly file?: string
@@ -31,18 +29,23 @@ interface Options {
 }
 
 const HELP = `
-The page shows the later part's change notes, then the files that its chapter
-teaches. Tests, READMEs and plumbing are collapsed at the bottom. For an
-exercise or a part of your own, the page opens on every source file that
-differs, except in src/operation. The page is written to timelines/diff/ and
-opens in your browser.
+The page shows the later part's change notes, then the code that its chapter
+teaches. From one part to the next, the changes are grouped by idea. Tests,
+READMEs and plumbing are collapsed at the bottom. For an exercise or a part of
+your own, the page opens on every source file that differs, except in
+src/operation. The page is written to timelines/diff/ and opens in your browser.
 
 Examples:
-  npm run diff -- part1 part2                 everything that part 2 changes
-  npm run diff -- part2 part3 --file raft.ts  a single file
+  npm run diff -- part3                       everything that part 3 changes
+  npm run diff -- 2 3                         the same
+  npm run diff -- part2 part3 --file raft.ts  a single file, in file order
+  npm run diff -- --file part3/src/raft.ts    the same
   npm run diff -- part1 part3 --no-open --out changes.html
-  npm run diff -- part1 exercises/part1       your code next to the solution
+  npm run diff -- part1 exercises/part1       your code against the solution
                                               (asks first)
+
+To stay in the terminal, use git:
+  git diff --no-index part2/src/raft.ts part3/src/raft.ts
 
 Exit codes:
   0  the page was written
@@ -52,8 +55,8 @@ process.exitCode = await runMain(main)
 
 async function main(): Promise<number> {
   const command = createCommand().parse()
-  const [from, to] = readParts(command.args)
   const { file, out, open, solution } = command.opts<Options>()
+  const [from, to] = readParts(command.args, file)
   if (basePartName(from) === basePartName(to) && !solution)
     await confirmShowSolution(basePartName(from))
   const unfiltered = compareParts(ROOT, from, to)
@@ -63,17 +66,7 @@ async function main(): Promise<number> {
       : filterComparison(unfiltered, [findFile(unfiltered, file)])
   const name = `${from}-${to}`.replaceAll('/', '-')
   const page = resolve(out ?? join(writableFolder('timelines'), 'diff', `${name}.html`))
-  const rootUrl = relative(dirname(page), ROOT).split(sep).join('/') || '.'
-  const urlOf = (target: string) =>
-    linkOnPage(comparison, target) ?? `${rootUrl}/${target}`
-  const laterParts = partsBetween(from, to)
-  const notes = laterParts
-    .map((part) => readChangeNote(ROOT, part, urlOf))
-    .filter((note) => note !== null)
-  const passages = laterParts.flatMap((part) =>
-    readChapterPassages(ROOT, part, urlOf('docs')),
-  )
-  await writePage(page, renderDiffPage(comparison, notes, passages))
+  await writePage(page, renderDiffPage(ROOT, comparison))
   printSummary(comparison)
   const url = pathToFileURL(page).href
   printVerbatim(`page  ${url}`)
@@ -83,11 +76,11 @@ async function main(): Promise<number> {
 
 function createCommand(): Command {
   return createProgram('npm run diff --')
-    .description('Shows the differences between two parts, side by side, as a page.')
-    .argument('<partA>', 'the earlier part')
-    .argument('<partB>', 'the later part')
+    .description('Shows the differences between two parts as a page.')
+    .argument('[partA]', 'the earlier part; alone, the part whose changes to show')
+    .argument('[partB]', 'the later part')
     .option('--solution', 'show the solution of an exercise without asking', false)
-    .option('--file <name>', 'show only this file (a path within the part, or a suffix)')
+    .option('--file <name>', 'show only this file (its path, or the end of it)')
     .option('--out <file>', 'where to write the page')
     .option('--no-open', 'do not open the page in the browser')
     .addHelpText('after', HELP)
@@ -105,38 +98,6 @@ async function confirmShowSolution(part: string): Promise<void> {
   input.close()
   if (done) printError('')
   if (!/^y(es)?$/i.test(answer.trim())) throw new UsageError('the solution stays hidden')
-}
-
-function readParts(args: readonly string[]): [from: string, to: string] {
-  const parts = listParts(ROOT)
-  const [from = '', to = ''] = args.map((argument) => {
-    const part = resolvePart(argument, parts)
-    if (part !== null) return part
-    throw new UsageError(`there is no part "${argument}"; there are ${parts.join(', ')}`)
-  })
-  if (from === to)
-    throw new UsageError(`${from} and ${to} are the same part; name another`)
-  return [from, to]
-}
-
-/** Finds a file by its current path, its former path, or a unique suffix. */
-function findFile(comparison: PartComparison, name: string): string {
-  const { paths } = comparison
-  const matches = paths.filter((path) => `/${path}`.endsWith(`/${name}`))
-  const path =
-    currentPath(name, paths) ?? (matches.length === 1 ? matches[0] : undefined)
-  if (path !== undefined) return path
-  const candidates = matches.length > 1 ? matches : paths
-  const problem = matches.length > 1 ? 'there is more than one file' : 'there is no file'
-  throw new UsageError(`${problem} "${name}"; there are ${candidates.join(', ')}`)
-}
-
-/** The parts in between, each of which describes its own changes. */
-function partsBetween(from: string, to: string): string[] {
-  const parts = listParts(ROOT)
-  const indexes = [from, to].map((part) => parts.indexOf(basePartName(part)))
-  const [start, end] = indexes.sort((a, b) => a - b)
-  return parts.slice((start ?? 0) + 1, (end ?? 0) + 1)
 }
 
 async function writePage(file: string, page: string): Promise<void> {

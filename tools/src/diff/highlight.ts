@@ -82,13 +82,14 @@ export function highlight(name: string, text: string): HighlightedLine[] {
 /** Returns each line as escaped HTML. @param name as for `highlight`. */
 export function highlightLines(name: string, text: string): string[] {
   const colors = highlight(name, text)
-  return text.split('\n').map((line, i) => {
-    const html = line
-      .replaceAll('&', '&amp;')
-      .replaceAll('<', '&lt;')
-      .replaceAll('>', '&gt;')
-    return highlightHtml(html, colors[i] ?? [])
-  })
+  return text
+    .split('\n')
+    .map((line, i) => highlightHtml(escapeCode(line), colors[i] ?? []))
+}
+
+/** Escapes text for use between tags, but not in an attribute. */
+export function escapeCode(text: string): string {
+  return text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;')
 }
 
 /**

@@ -1,15 +1,17 @@
-/** Chooses the files that a diff opens on. */
+/** Chooses what a diff opens on. */
+import { basePartName } from '../parts/find.ts'
 import { filterComparison, type PartComparison } from './compare.ts'
+import { listFiles, OUTLINES, type Outline } from './outlines.ts'
 
-/** The files in `src` that each chapter teaches, in its order. */
-const TAUGHT_FILES: Readonly<Record<string, readonly string[]>> = {
-  part1: ['raft.ts', 'messages.ts'],
-  part2: ['raft.ts', 'messages.ts'],
-  part3: ['storage-interface.ts', 'raft.ts', 'storage.ts', 'messages.ts'],
-  part4: ['kv.ts', 'service.ts', 'client.ts', 'raft.ts'],
-  part5: ['sessions.ts', 'raft.ts', 'reads.ts', 'service.ts'],
-  part6: ['raft.ts', 'snapshots.ts', 'kv.ts', 'service.ts'],
-  part7: ['configuration.ts', 'changes.ts', 'raft.ts'],
+/** An exercise has the number of its part. */
+export function partNumber(name: string): number {
+  return Number(basePartName(name).slice('part'.length))
+}
+
+/** Steps describe only the whole diff from one of our parts to the next. */
+export function outlineFor({ from, to, paths }: PartComparison): Outline | undefined {
+  const isNext = from === `part${partNumber(to) - 1}`
+  return isNext && paths.length > 1 ? OUTLINES[to] : undefined
 }
 
 /** Separates the new idea from the tests, READMEs and plumbing that come with it. */
@@ -25,13 +27,13 @@ function lessonPaths({ from, to, paths, unchanged }: PartComparison): readonly s
   // A file that was asked for by name is always shown.
   if (paths.length === 1) return paths
   const differing = paths.filter((path) => !unchanged.includes(path))
-  const parts = Object.keys(TAUGHT_FILES)
+  const parts = Object.keys(OUTLINES)
   const ends = [parts.indexOf(from), parts.indexOf(to)]
   // No chapter describes an exercise or a reader's own part, so any source may matter.
   if (ends.includes(-1))
     return differing.filter((path) => /^src\/(?!operation\/)/.test(path))
-  const taught = Object.values(TAUGHT_FILES)
+  const taught = Object.values(OUTLINES)
     .slice(Math.min(...ends) + 1, Math.max(...ends) + 1)
-    .flatMap((files) => files.map((file) => `src/${file}`))
+    .flatMap(listFiles)
   return [...new Set(taught)].filter((path) => differing.includes(path))
 }

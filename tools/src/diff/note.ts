@@ -1,7 +1,7 @@
-import { readFileSync } from 'node:fs'
-import { join, posix } from 'node:path'
+import { posix } from 'node:path'
 import MarkdownIt from 'markdown-it'
 import { parseHeadings } from '../markdown/read.ts'
+import { type Linker, linkTo, readMarkdown } from './links.ts'
 
 /** The headings under which a part's README describes its changes. */
 const CHANGES_HEADING =
@@ -11,43 +11,30 @@ const CHANGES_HEADING =
 const FIRST_TABLE = /(?<=\n\n)(?:(?:.+\n)*.+:\n\n)?\|/
 
 /** A part's own description of its changes. Markup in the README is shown as text. */
-export interface ChangeNote {
+interface ChangeNote {
   readonly part: string
   readonly html: string
   /** Reference material: everything from the first table on. */
   readonly detailsHtml: string
 }
 
-/**
- * The note in a part's README; null when there is none.
- *
- * @param urlOf turns a link's target, relative to the repository, into the page's link.
- */
+/** The note in a part's README; null when there is none. */
 export function readChangeNote(
   root: string,
   part: string,
-  urlOf: (target: string) => string,
+  link: Linker,
 ): ChangeNote | null {
-  const markdown = readIfExists(join(root, part, 'README.md'))
-  const section = markdown === null ? null : extractChangesSection(markdown)
+  const section = extractChangesSection(readMarkdown(root, `${part}/README.md`))
   if (section === null) return null
   const render = (text: string) =>
     markdownToHtml(text, (href) =>
-      urlOf(posix.join(part, href.startsWith('#') ? `README.md${href}` : href)),
+      link(posix.join(part, href.startsWith('#') ? `README.md${href}` : href)),
     )
   const end = FIRST_TABLE.exec(section)?.index ?? section.length
   return {
     part,
     html: render(section.slice(0, end)),
     detailsHtml: render(section.slice(end)),
-  }
-}
-
-function readIfExists(file: string): string | null {
-  try {
-    return readFileSync(file, 'utf8')
-  } catch {
-    return null
   }
 }
 
@@ -64,13 +51,16 @@ export function extractChangesSection(markdown: string): string | null {
 }
 
 /** Links in a README are relative to its folder, so they have to be rewritten. */
-function markdownToHtml(markdown: string, rewrite: (href: string) => string): string {
+function markdownToHtml(markdown: string, link: Linker): string {
   const renderer = new MarkdownIt({ html: false, linkify: false })
+  let closingHtml = ''
   renderer.renderer.rules.link_open = (tokens, at) => {
     const href = String(tokens[at]?.attrGet('href') ?? '')
-    const url = URL.canParse(href) ? href : rewrite(href)
-    return `<a href="${renderer.utils.escapeHtml(url)}">`
+    const [open, close] = URL.canParse(href) ? linkTo(href) : link(href)
+    closingHtml = close
+    return open
   }
+  renderer.renderer.rules.link_close = () => closingHtml
   renderer.renderer.rules.image = (tokens, at) =>
     renderer.utils.escapeHtml(tokens[at]?.content ?? '')
   return renderer.render(markdown)

@@ -1,8 +1,4 @@
-// Navigates between changes, and expands folded lines.
-const all = [...document.querySelectorAll('.change')]
-const steps = document.querySelector('.steps')
-const count = steps.querySelector('output')
-let current = null
+// Expands folded lines.
 
 // On the site, follow its theme switch.
 if (document.querySelector('nav.site')) {
@@ -11,61 +7,16 @@ if (document.querySelector('nav.site')) {
     document.documentElement.style.colorScheme = theme
 }
 
-/** A file's changes count only while it is expanded. */
-function visibleChanges() {
-  return all.filter((change) => !change.closest('details:not([open])'))
-}
-
-function updateCount() {
-  const changes = visibleChanges()
-  const at = changes.indexOf(current)
-  count.textContent = `${at < 0 ? '' : `${at + 1} of `}${changes.length} changes`
-}
-
-function step(by) {
-  const changes = visibleChanges()
-  const at = changes.indexOf(current)
-  const next = changes[at < 0 && by < 0 ? changes.length - 1 : at + by]
-  if (!next) return
-  current = next
-  current.focus({ preventScroll: true })
-  current.scrollIntoView({ block: 'center' })
-  updateCount()
-}
-
-/** Both sides at once, so that their lines stay side by side. */
-function unfold(id, isOpen) {
-  for (const rows of document.querySelectorAll(`[data-folded="${id}"]`)) {
-    rows.hidden = !isOpen
-  }
-  for (const button of document.querySelectorAll(`[data-fold="${id}"]`)) {
-    button.closest('tbody').hidden = isOpen
-  }
+function setExpanded(fold, isExpanded) {
+  fold.hidden = isExpanded
+  fold.nextElementSibling.hidden = !isExpanded
 }
 
 addEventListener('click', ({ target }) => {
-  const button = target.closest('button')
-  if (!button) return
-  const { step: by, fold } = button.dataset
-  if (by) step(Number(by))
-  if (fold) unfold(fold, true)
-  if ('foldAll' in button.dataset) {
-    const isOpen = button.getAttribute('aria-pressed') !== 'true'
-    button.setAttribute('aria-pressed', String(isOpen))
-    for (const { dataset } of document.querySelectorAll('[data-fold]')) {
-      unfold(dataset.fold, isOpen)
-    }
-  }
+  if (target.matches('.fold button')) setExpanded(target.closest('.fold'), true)
 })
 
-addEventListener('keydown', (event) => {
-  if (event.ctrlKey || event.metaKey || event.altKey) return
-  if (event.key === 'n' || event.key === 'j') step(1)
-  if (event.key === 'p' || event.key === 'k') step(-1)
+document.querySelector('#all-lines').addEventListener('change', ({ target }) => {
+  for (const fold of document.querySelectorAll('.fold'))
+    setExpanded(fold, target.checked)
 })
-
-// This event does not bubble.
-addEventListener('toggle', updateCount, true)
-
-steps.hidden = all.length === 0
-updateCount()

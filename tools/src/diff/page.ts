@@ -1,17 +1,20 @@
 import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import Handlebars from 'handlebars'
-import { type ChapterPassage, type ExplainedRange, explainedRanges } from './chapter.ts'
-import {
-  type ChangedFile,
-  enclosingDefinitionFinder,
-  type PartComparison,
-  type UnpairedFile,
-} from './compare.ts'
-import { foldSides } from './fold.ts'
-import { highlight, highlightLines } from './highlight.ts'
-import { splitLesson } from './lesson.ts'
-import type { ChangeNote } from './note.ts'
+import { listParts } from '../parts/find.ts'
+import { explainedRanges, readChapterPassages } from './chapter.ts'
+import { enclosingDefinitionFinder, type PartComparison } from './compare.ts'
+import { type Annotation, renderRows } from './fold.ts'
+import { outlineFor, partNumber, splitLesson } from './lesson.ts'
+import { citeChapter, createLinker, fileAnchor } from './links.ts'
+import { readChangeNote } from './note.ts'
+import { GROUPED_FILES } from './outlines.ts'
+import { renderSteps, stepAnnotations } from './render-steps.ts'
+import { changedRows, unpairedRows } from './rows.ts'
+import { groupByIdea } from './steps.ts'
+
+/** How many unchanged lines a file shows around a change. */
+const CONTEXT_LINES = 5
 
 interface Link {
   readonly text: string
@@ -23,24 +26,48 @@ interface SiteFrame {
   readonly home: Link
   readonly links: readonly Link[]
   readonly style: string
+  /** The site's page for a path in the repository. */
+  readonly urlOf: (target: string) => string
 }
 
 /** Renders a comparison as a self-contained HTML page. */
 export function renderDiffPage(
+  root: string,
   comparison: PartComparison,
-  notes: readonly ChangeNote[],
-  passages: readonly ChapterPassage[] = [],
   site?: SiteFrame,
 ): string {
   const { from, to } = comparison
+  const link = createLinker(root, comparison, site?.urlOf)
+  // Notes and chapters describe what a part adds, so a reversed pair gets none.
+  const addedParts = listParts(root).filter(
+    (part) => partNumber(from) < partNumber(part) && partNumber(part) <= partNumber(to),
+  )
+  const passages = addedParts.flatMap((part) => readChapterPassages(root, part))
   const [lesson, rest] = splitLesson(comparison)
-  return Handlebars.compile(readAsset('page.hbs'))({
+  const outline = outlineFor(comparison)
+  const grouping = outline ? groupByIdea(lesson, outline) : { steps: [], other: [] }
+  const annotate = (path: string, text: string): Annotation[] => [
+    ...stepAnnotations(grouping.steps, path),
+    ...explainedRanges(text, path, passages).map(({ passage, ...range }) => ({
+      ...range,
+      html: citeChapter(link, passage.part, passage.heading),
+    })),
+  ]
+  const files = renderFiles(lesson, annotate)
+  const grouped = files.filter(
+    ({ path, status }) => outline && !status && GROUPED_FILES.includes(path),
+  )
+  return renderTemplate({
     from,
     to,
-    notes,
-    lesson: renderFiles(lesson, passages),
+    isReversed: partNumber(from) > partNumber(to),
+    notes: addedParts.map((part) => readChangeNote(root, part, link) ?? { part }),
+    ...renderSteps(grouping, (heading) => citeChapter(link, to, heading)),
+    hasLesson: files.length > 0,
+    files: files.filter((file) => !grouped.includes(file)),
+    grouped,
     rest: rest.paths.length > 0 && {
-      files: renderFiles(rest, passages),
+      files: renderFiles(rest, annotate),
       unchanged: rest.unchanged,
       summary: summarizeComparison(rest),
     },
@@ -53,20 +80,41 @@ export function renderDiffPage(
 }
 
 /** The data for each file that differs, in reading order. */
-function renderFiles(comparison: PartComparison, passages: readonly ChapterPassage[]) {
-  const { paths, changed, added, removed } = comparison
+function renderFiles(
+  { paths, changed, added, removed }: PartComparison,
+  annotate: (path: string, text: string) => Annotation[],
+) {
   const files = [
     ...changed.map((file) => ({
       path: file.path,
-      id: anchorId(file.path),
+      status: '',
       added: file.diff.addedLines,
       deleted: file.diff.deletedLines,
-      sides: sideBySide(file, comparison, passages),
+      html: renderRows(changedRows(file), {
+        contextLines: CONTEXT_LINES,
+        definitionAt: enclosingDefinitionFinder(file.after, file.path),
+        annotations: annotate(file.path, file.after),
+      }),
     })),
-    ...added.map((file) => renderUnpaired(file, 'added')),
-    ...removed.map((file) => renderUnpaired(file, 'deleted')),
+    ...added.map((file) => ({
+      path: file.path,
+      status: 'new',
+      added: file.lines,
+      html: renderRows(unpairedRows(file, 'ins'), {
+        contextLines: 0,
+        annotations: annotate(file.path, file.text),
+      }),
+    })),
+    ...removed.map((file) => ({
+      path: file.path,
+      status: 'removed',
+      deleted: file.lines,
+      html: renderRows(unpairedRows(file, 'del'), { contextLines: 0 }),
+    })),
   ]
-  return files.sort((a, b) => paths.indexOf(a.path) - paths.indexOf(b.path))
+  return files
+    .map((file) => ({ ...file, id: fileAnchor(file.path) }))
+    .sort((a, b) => paths.indexOf(a.path) - paths.indexOf(b.path))
 }
 
 /** "6 files changed, 2 new, 1 unchanged" */
@@ -81,59 +129,9 @@ export function summarizeComparison(comparison: PartComparison): string {
   return counts.filter((count) => count !== '').join(', ')
 }
 
-function sideBySide(
-  { path, before, after, diff }: ChangedFile,
-  { from, to }: PartComparison,
-  passages: readonly ChapterPassage[],
-): { label: string; html: string }[] {
-  const explained = explainedRanges(after, path, passages)
-  const colors = [highlight(path, before), highlight(path, after)] as const
-  const sides = foldSides(diff, colors, anchorId(path), {
-    definitionAt: enclosingDefinitionFinder(after, path),
-    chapterLinks: (lines) => chapterLinksFor(explained, lines),
-  })
-  return sides.map((html, i) => ({ label: `${path} in ${i === 0 ? from : to}`, html }))
-}
-
-/** Links to the passages that explain lines. */
-function chapterLinksFor(
-  explained: readonly ExplainedRange[],
-  lines: readonly number[],
-): string {
-  const links = explained
-    .filter(({ firstLine, lastLine }) =>
-      lines.some((line) => firstLine <= line && line <= lastLine),
-    )
-    .map(({ passage: { href, heading } }) => {
-      const [url, text] = [href, heading].map(Handlebars.escapeExpression)
-      return `<a href="${url}">${text}</a>`
-    })
-  return links.length > 0 ? `Chapter: ${[...new Set(links)].join(', ')}` : ''
-}
-
-function renderUnpaired(file: UnpairedFile, kind: 'added' | 'deleted') {
-  return {
-    path: file.path,
-    id: anchorId(file.path),
-    word: kind === 'added' ? 'new' : 'removed',
-    [kind]: file.lines,
-    html: highlightLines(file.path, file.text).join('\n'),
-  }
-}
-
-/** Links to a file's place on the page; null if the page doesn't show that file. */
-export function linkOnPage(comparison: PartComparison, target: string): string | null {
-  const { to, changed, added } = comparison
-  const file = [...changed, ...added].find(({ path }) => `${to}/${path}` === target)
-  return file ? `#${anchorId(file.path)}` : null
-}
-
-function anchorId(path: string): string {
-  return `file-${path.replace(/[^A-Za-z0-9]+/g, '-')}`
-}
-
 function readAsset(name: string): string {
   return readFileSync(new URL(name, import.meta.url), 'utf8')
 }
 
+const renderTemplate = Handlebars.compile(readAsset('page.hbs'))
 const PAGE_SCRIPT = readAsset('page.js')

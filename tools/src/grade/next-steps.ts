@@ -26,7 +26,7 @@ export async function printNextSteps(
   } else printLine('try a real cluster         npm run cluster')
 }
 
-/** @returns the URL of a page that shows both versions side by side. */
+/** @returns the URL of a page that compares the two versions. */
 async function writeSolutionDiff(
   root: string,
   part: string,
@@ -39,8 +39,6 @@ async function writeSolutionDiff(
     import('../diff/page.ts'),
   ])
   const file = join(outDir, 'beside.html')
-  await writeFileAtomic(file, [
-    renderDiffPage(compareParts(root, part, exercise), [], []),
-  ])
+  await writeFileAtomic(file, [renderDiffPage(root, compareParts(root, part, exercise))])
   return pathToFileURL(file).href
 }

@@ -9,6 +9,8 @@ import {
 export interface Definition {
   /** `Peer`, `Peer.requestVote`, or a test name in single quotes. */
   readonly name: string
+  /** A `signature` is a member of an interface. */
+  readonly kind: 'class' | 'field' | 'signature' | 'other'
   readonly firstLine: number
   readonly lastLine: number
 }
@@ -18,10 +20,11 @@ export function findDefinitions(text: string, file: string): Definition[] {
   if (file.endsWith('.proto')) return protoDefinitions(text)
   const { program } = parseSync(file, text)
   return program.body.flatMap((statement) =>
-    declaredNames(statement).map(({ name, node: { start, end } }) => ({
+    declaredNames(statement).map(({ name, node }) => ({
       name,
-      firstLine: lineAt(text, start),
-      lastLine: lineAt(text, end),
+      kind: kindOf(node),
+      firstLine: lineAt(text, node.start),
+      lastLine: lineAt(text, node.end),
     })),
   )
 }
@@ -66,6 +69,13 @@ type Node = Statement | ClassElement | TSSignature
 interface NamedNode {
   readonly name: string
   readonly node: Node
+}
+
+function kindOf(node: Node): Definition['kind'] {
+  const { type } = (node.type === 'ExportNamedDeclaration' && node.declaration) || node
+  if (type === 'ClassDeclaration') return 'class'
+  if (type === 'PropertyDefinition') return 'field'
+  return type.endsWith('Signature') ? 'signature' : 'other'
 }
 
 function functionBody(
@@ -136,6 +146,7 @@ function protoDefinitions(text: string): Definition[] {
   return lines.flatMap((line, index) => {
     const name = /^(?:message|service) (\w+)/.exec(line)?.[1]
     if (name === undefined) return []
-    return [{ name, firstLine: index + 1, lastLine: lines.indexOf('}', index) + 1 }]
+    const lastLine = lines.indexOf('}', index) + 1
+    return [{ name, kind: 'other', firstLine: index + 1, lastLine }]
   })
 }

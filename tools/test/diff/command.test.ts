@@ -1,14 +1,6 @@
 // @module-tag slow
 /** End-to-end tests of parts-diff, from the command line to the page in a browser. */
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs'
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
@@ -19,12 +11,15 @@ import { sourcePages } from '../../../docs/.vitepress/source-pages.ts'
 import { writeDiff } from '../../../scripts/site/diffs.ts'
 import { launchBrowser } from '../../src/browser/launch.ts'
 import { ROOT } from '../../src/cli/root.ts'
+import { findFile, readParts } from '../../src/diff/arguments.ts'
 import { compareParts } from '../../src/diff/compare.ts'
 import { splitLesson } from '../../src/diff/lesson.ts'
-import { renderDiffPage } from '../../src/diff/page.ts'
+import { fileAnchor } from '../../src/diff/links.ts'
+import { GROUPED_FILES } from '../../src/diff/outlines.ts'
 import { seriousAccessibilityProblems } from '../accessibility.ts'
 import { pageTest } from '../browser/page-test.ts'
 import { runHere } from '../run-here.ts'
+import { boxesOf, expectAllChanges } from './read-page.ts'
 
 const CLI_PATH = fileURLToPath(new URL('../../bin/parts-diff.js', import.meta.url))
 
@@ -64,98 +59,46 @@ pageTest('a page shows what part 2 changes', { timeout: TIMEOUT_MS }, async () =
 
   const page = await browser.newPage({ viewport: { width: 1280, height: 900 } })
   await page.goto(address)
-  const clipped = await page
-    .locator('.side:visible')
-    .evaluateAll((all) => all.map((side) => side.scrollWidth - side.clientWidth))
-  expect(clipped).toEqual([0, 0, 0, 0])
-  for (const colorScheme of ['light', 'dark'] as const) {
-    await page.emulateMedia({ colorScheme })
-    expect(await page.locator('.file h3').first().textContent()).toMatch(/raft/)
-    // The two sides must line up row by row.
-    const sides = page.locator('#file-src-raft-ts .side')
-    const heights = await sides.evaluateAll((all) =>
-      all.map((side) => side.scrollHeight),
-    )
-    expect(heights[0]).toBe(heights[1])
-    const overflowScript = 'document.documentElement.scrollWidth - window.innerWidth'
-    expect(await page.evaluate<number>(overflowScript)).toBeLessThanOrEqual(0)
+  for (const width of [1280, 640, 380]) {
+    await page.setViewportSize({ width, height: 400 })
+    const overflowing = await page
+      .locator('html, figure td')
+      .evaluateAll(
+        (all) => all.filter((one) => one.scrollWidth > one.clientWidth).length,
+      )
+    expect(overflowing, `at ${width} px`).toBe(0)
   }
+
+  const caption = page.locator('figcaption', { hasText: 'adds submit' })
+  await caption.evaluate((element) => element.scrollIntoView())
+  await page.evaluate('scrollBy(0, 200)')
+  expect((await caption.boundingBox())?.y).toBe(0)
+  await page.emulateMedia({ media: 'print' })
+  expect(
+    await page.evaluate(
+      "getComputedStyle(document.querySelector('figcaption')).position",
+    ),
+  ).toBe('static')
+  await page.emulateMedia({ media: 'screen' })
+
+  const expanded = page.locator('figure .fold + tbody:visible')
+  expect(await expanded.count()).toBe(0)
+  await page.locator('.fold button').first().click()
+  expect(await expanded.count()).toBe(1)
+  await page.locator('#all-lines').check()
+  expect(await expanded.count()).toBe(await page.locator('figure .fold').count())
   await page.close()
 })
 
 pageTest(
-  'keys step through the changes, and a click expands folded lines',
-  {
-    timeout: TIMEOUT_MS,
-  },
-  async () => {
-    const args = ['part1', 'part2', '--file', 'raft.ts']
-    expect((await partsDiff('raft.html', ...args)).exitCode).toBe(0)
-    const page = await browser.newPage()
-    await page.goto(pathToFileURL(join(folder, 'raft.html')).href)
-    const changeCounter = page.locator('output')
-    const focusedId = () => page.evaluate<string>('document.activeElement.id')
-    await page.keyboard.press('n')
-    const first = await focusedId()
-    expect(await changeCounter.textContent()).toMatch(/^1 of \d+ changes$/)
-    await page.keyboard.press('n')
-    expect(await focusedId()).not.toBe(first)
-    await page.keyboard.press('p')
-    expect(await focusedId()).toBe(first)
-
-    const foldedLines = page.locator('[data-folded]:visible')
-    expect(await foldedLines.count()).toBe(0)
-    await page.locator('[data-fold]:visible').first().click()
-    expect(await foldedLines.count()).toBe(2)
-    await page.close()
-  },
-)
-
-pageTest(
-  'keys reach a collapsed file once it is expanded',
-  {
-    timeout: TIMEOUT_MS,
-  },
-  async () => {
-    for (const part of ['part1', 'part2']) {
-      mkdirSync(join(folder, part, 'src/operation'), { recursive: true })
-      writeFileSync(join(folder, part, 'src/raft.ts'), `'${part}'\n`)
-      writeFileSync(join(folder, part, 'src/operation/gate.ts'), `'${part}'\n`)
-    }
-    const file = join(folder, 'operation.html')
-    writeFileSync(file, renderDiffPage(compareParts(folder, 'part1', 'part2'), []))
-    const page = await browser.newPage({ viewport: { width: 390, height: 844 } })
-    await page.goto(pathToFileURL(file).href)
-    const changeCounter = page.locator('output')
-    await page.keyboard.press('n')
-    await page.keyboard.press('n')
-    expect(await changeCounter.textContent()).toBe('1 of 1 changes')
-    await page.getByRole('link', { name: 'Everything else' }).click()
-    await page.getByRole('heading', { name: 'gate.ts' }).click()
-    await page.getByText('1 of 2 changes').waitFor()
-    await page.keyboard.press('n')
-    expect(await page.evaluate<string>('document.activeElement.id')).toContain('gate')
-    expect(await seriousAccessibilityProblems(page)).toEqual([])
-    await page.close()
-  },
-)
-
-pageTest.each([
-  ['a changed file', 'part1', 'part2', 'raft.ts'],
-  ['a new file', 'part2', 'part3', 'storage.ts'],
-])(
-  '%s is accessible in both color schemes, with everything expanded',
+  'steps and new files are accessible in both color schemes',
   { timeout: TIMEOUT_MS },
-  async (_, from, to, file) => {
-    const out = `${file}.html`
-    expect((await partsDiff(out, from, to, '--file', file)).exitCode).toBe(0)
+  async () => {
+    expect((await partsDiff('3.html', '3')).exitCode).toBe(0)
     const page = await browser.newPage()
-    await page.goto(pathToFileURL(join(folder, out)).href)
-    await page.evaluate(
-      "for (const one of document.querySelectorAll('details')) one.open = true",
-    )
-    if (file === 'raft.ts') await page.getByRole('button', { name: 'All lines' }).click()
-    await page.keyboard.press('n')
+    await page.goto(pathToFileURL(join(folder, '3.html')).href)
+    // The collapsed files have the same markup, and would only slow the check down.
+    await page.evaluate("document.querySelector('#rest').replaceChildren()")
     for (const colorScheme of ['light', 'dark'] as const) {
       await page.emulateMedia({ colorScheme })
       expect(await seriousAccessibilityProblems(page), colorScheme).toEqual([])
@@ -165,11 +108,12 @@ pageTest.each([
 )
 
 test.each([2, 3, 4, 5, 6, 7])(
-  'part %i opens on at most 1,200 changed lines, and its links on the site resolve',
+  'part %i shows every changed line, opens on at most 1,200, and has no broken link',
   { timeout: TIMEOUT_MS },
   (n) => {
     const [from, to] = [`part${n - 1}`, `part${n}`]
-    const [{ changed, added }] = splitLesson(compareParts(ROOT, from, to))
+    const comparison = compareParts(ROOT, from, to)
+    const [{ changed, added }] = splitLesson(comparison)
     const lines = [
       ...changed.map(({ diff }) => diff.addedLines + diff.deletedLines),
       ...added.map((file) => file.lines),
@@ -179,6 +123,17 @@ test.each([2, 3, 4, 5, 6, 7])(
 
     writeDiff({ path: '', from, to }, folder)
     const html = readFileSync(join(folder, 'index.html'), 'utf8')
+    for (const { path, before, after } of [
+      ...comparison.changed,
+      ...comparison.added.map(({ path, text }) => ({ path, before: '', after: text })),
+      ...comparison.removed.map(({ path, text }) => ({ path, before: text, after: '' })),
+    ]) {
+      const start = html.indexOf(`<div id="${fileAnchor(path)}">`)
+      expectAllChanges(html.slice(start, html.indexOf('</div>', start)), before, after)
+      if (GROUPED_FILES.includes(path))
+        expectAllChanges(boxesOf(html, path), before, after)
+    }
+
     const sitePages = [
       ...readdirSync(join(ROOT, 'docs')).map((file) => file.replace(/\.md$/, '')),
       ...sourcePages().map(({ slug }) => `source/${slug}`),
@@ -200,13 +155,23 @@ test('--file limits the page to one file', { timeout: TIMEOUT_MS }, async () => 
   expect(output).toContain('part2 → part3: 1 file changed, 0 new, 0 unchanged')
 })
 
+test('parts and files can be named in several ways', () => {
+  for (const args of [['2', '3'], ['part3'], ['3'], ['./part2/', '3'], []])
+    expect(readParts(args, 'part3/src/raft.ts')).toEqual(['part2', 'part3'])
+  const comparison = compareParts(ROOT, 'part2', 'part3', GROUPED_FILES)
+  for (const part of ['part3', './part2', join(ROOT, 'part3')])
+    expect(findFile(comparison, `${part}/src/raft.ts`)).toBe('src/raft.ts')
+})
+
 test('bad arguments give a one-line error', { timeout: TIMEOUT_MS }, async () => {
   const cases: [args: string[], message: string][] = [
     [['part1', 'part99'], 'error: there is no part "part99"; there are part1, part2'],
     [['part1', 'part1'], 'error: part1 and part1 are the same part; name another'],
-    [['part1'], "error: missing required argument 'partB' (see npm run diff"],
+    [['part1'], 'error: no part comes before part1; try npm run diff'],
+    [[], 'error: name one or two parts'],
+    [['2', '--file', 'part5/src/raft.ts'], 'to compare in part1 or part2'],
     [['part1', 'part2', '--nope'], "error: unknown option '--nope'"],
-    [['part1', 'part2', '--file', 'x.ts'], 'error: there is no file "x.ts"; there are'],
+    [['part1', 'part2', '--file', 'x.ts'], 'error: there is no file "x.ts"'],
     [['part1', 'part2', '--out', '/dev/null/x'], 'error: the page cannot be written'],
   ]
   for (const [args, message] of cases) {

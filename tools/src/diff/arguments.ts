@@ -1,0 +1,65 @@
+/** Resolves the parts and the file that the command line names. */
+import { dirname, relative, sep } from 'node:path'
+import { UsageError } from '../cli/exit.ts'
+import { ROOT } from '../cli/root.ts'
+import { unbroken } from '../cli/wrap.ts'
+import { basePartName, listParts, resolvePart } from '../parts/find.ts'
+import { currentPath } from '../parts/moved.ts'
+import type { PartComparison } from './compare.ts'
+
+const EXAMPLE = unbroken('npm run diff -- part1 part2')
+
+/** A part alone is compared with the previous one, and an exercise with its solution. */
+export function readParts(
+  args: readonly string[],
+  file?: string,
+): [from: string, to: string] {
+  const parts = listParts(ROOT)
+  const [first = file && locateFile(file)?.part, second] = args.map((argument) => {
+    const part = resolvePart(argument.replace(/^\d+$/, 'part$&'), parts)
+    if (part !== null) return part
+    throw new UsageError(`there is no part "${argument}"; there are ${parts.join(', ')}`)
+  })
+  if (!first) throw new UsageError(`name one or two parts, as in ${EXAMPLE}`)
+  if (first === second)
+    throw new UsageError(`${first} and ${second} are the same part; name another`)
+  if (second) return [first, second]
+  const from = parts.includes(first)
+    ? parts[parts.indexOf(first) - 1]
+    : basePartName(first)
+  if (from) return [from, first]
+  throw new UsageError(`no part comes before ${first}; try ${EXAMPLE}`)
+}
+
+/** Finds a file by its current path, its former path, or a unique suffix. */
+export function findFile({ from, to, paths }: PartComparison, argument: string): string {
+  const located = locateFile(argument)
+  const isCompared = located?.part === from || located?.part === to
+  for (const name of isCompared ? [argument, located.path] : [argument]) {
+    const matches = paths.filter((path) => `/${path}`.endsWith(`/${name}`))
+    const path = currentPath(name, paths) ?? (matches.length === 1 && matches[0])
+    if (path) return path
+    if (matches.length > 1) {
+      const list = matches.join(', ')
+      throw new UsageError(`there is more than one file "${name}"; there are ${list}`)
+    }
+  }
+  throw new UsageError(
+    `there is no file "${argument}" to compare in ${from} or ${to}; ` +
+      `give a path such as ${to}/src/raft.ts`,
+  )
+}
+
+/** Splits a path such as `part3/src/raft.ts` after its part. */
+function locateFile(file: string): { part: string; path: string } | null {
+  const parts = listParts(ROOT)
+  for (
+    let folder = dirname(file);
+    folder !== dirname(folder);
+    folder = dirname(folder)
+  ) {
+    const part = resolvePart(folder, parts)
+    if (part) return { part, path: relative(folder, file).split(sep).join('/') }
+  }
+  return null
+}

@@ -1,0 +1,180 @@
+/** How a diff is grouped by idea, and how an outline is checked. */
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import fc from 'fast-check'
+import { afterAll, beforeEach, expect, test } from 'vitest'
+import { checkOutline } from '../../src/diff/check-outline.ts'
+import { compareParts, filterComparison } from '../../src/diff/compare.ts'
+import { renderDiffPage } from '../../src/diff/page.ts'
+import { seeded } from '../../src/harness/index.ts'
+import { boxesOf, expectAllChanges, rowsIn, textOf } from './read-page.ts'
+
+const root = mkdtempSync(join(tmpdir(), 'diff-steps-'))
+
+const method = (name: string, ...body: string[]) =>
+  `\n  ${name}() {\n${body.map((line) => `    ${line}\n`).join('')}  }\n`
+const classOf = (...members: string[]) => `export class A {${members.join('')}}\n`
+
+const BEFORE = classOf(method('appendEntries', 'if (a) {', '}'), method('majority', '2'))
+const AFTER = classOf(
+  method('appendEntries', 'sync()'),
+  method('sync', 'if (a) {', '}'),
+  method('majority', '2'),
+)
+const CHAPTER = `# Three
+## When to persist
+## Crash recovery
+<!-- excerpt: part3/src/storage.ts#A.load -->
+\`\`\`ts
+load() {
+\`\`\`
+`
+
+function write(path: string, text: string) {
+  mkdirSync(dirname(join(root, path)), { recursive: true })
+  writeFileSync(join(root, path), text)
+}
+
+beforeEach(() => {
+  for (const part of ['part1', 'part2', 'part3', 'exercises/part3']) {
+    write(`${part}/src/raft.ts`, part.endsWith('3') ? AFTER : BEFORE)
+    write(`${part}/src/messages.ts`, '')
+    write(`${part}/test/lab.ts`, '')
+  }
+  write('part3/src/storage.ts', classOf(method('load')))
+  write('docs/part3.md', CHAPTER)
+})
+
+afterAll(() => rmSync(root, { recursive: true }))
+
+const render = (from = 'part2', to = 'part3') =>
+  renderDiffPage(root, compareParts(root, from, to))
+const section = (page: string, id: string) =>
+  page.split(`id="${id}"`)[1]?.split('</section>')[0] ?? ''
+const captions = (html: string) =>
+  html
+    .match(/<figcaption>.*?<\/figcaption>/gs)
+    ?.map((caption) => textOf(caption).replace(/\s+/g, ' ').trim())
+
+test('a step shows whole declarations, and says which ones it shares', () => {
+  const page = render()
+  const step = section(page, 'step-1')
+  expect(textOf(step)).toContain(
+    'Save the log Chapter: When to persist (docs/part3.md:2)',
+  )
+  expect(captions(step)).toEqual([
+    'raft.ts, adds sync',
+    'raft.ts, in appendEntries also in step 3',
+  ])
+  expect(
+    rowsIn(step)
+      .slice(0, 4)
+      .map(({ line }) => line),
+  ).toEqual([6, 7, 8, 9])
+  expect(section(page, 'other')).toBe('')
+})
+
+test('a step leads to its place in a new file, which names the chapter', () => {
+  const page = render()
+  const [, id] = /href="#([^"]*)"><code>load/.exec(section(page, 'step-2')) ?? []
+  const place = section(page, id ?? '')
+  expect(textOf(place)).toContain('Chapter: Crash recovery (docs/part3.md:3)')
+  expect(rowsIn(place)[0]).toMatchObject({ line: 2, text: '  load() {' })
+})
+
+test.each([
+  [AFTER.replace('2', '1'), 'raft.ts, in majority'],
+  [AFTER.replace('sync() {', 'flush() {'), 'raft.ts, adds flush'],
+  [`${AFTER}run()\n`, 'raft.ts, outside any declaration'],
+  [`${AFTER}}\n`, 'raft.ts, in file order'],
+])('a reader’s edit appears under "Other changes": %#', (text, caption) => {
+  write('part3/src/raft.ts', text)
+  const page = render()
+  expect(captions(section(page, 'other'))).toEqual([caption])
+  expect(page.includes('Syntax error in part3/src/raft.ts')).toBe(
+    caption.endsWith('order'),
+  )
+})
+
+test('no edit loses a changed line', { tags: 'slow' }, () => {
+  const members = fc.shuffledSubarray([
+    method('sync', 'a()'),
+    method('sync', 'if (a) {', '}', '', 'b("<i>: &lt;")'),
+    method('mine', 'if (a) {', '}'),
+    '\n  // A comment.',
+    '\n  lastSynced = 0; other = 1\n',
+    '\n  static {}\n',
+  ])
+  const around = fc.constantFrom(
+    '',
+    '\n',
+    'run()\n',
+    'const sync = 1\n',
+    '-- a\n',
+    '++ a\n',
+  )
+  const source = fc
+    .tuple(around, members, around)
+    .map(([top, all, end]) => top + classOf(...all) + end)
+  const property = fc.property(source, source, (before, after) => {
+    write('part2/src/raft.ts', before)
+    write('part3/src/raft.ts', after)
+    expectAllChanges(boxesOf(render(), 'src/raft.ts'), before, after)
+  })
+  fc.assert(property, seeded(60))
+})
+
+test('one file, an exercise, and reversed or distant parts are in file order', () => {
+  const oneFile = filterComparison(compareParts(root, 'part2', 'part3'), ['src/raft.ts'])
+  for (const page of [
+    renderDiffPage(root, oneFile),
+    render('part2', 'exercises/part3'),
+    render('part3', 'part2'),
+    render('part1', 'part3'),
+  ]) {
+    expect(page).not.toContain('<figure>')
+    expect(page).toContain('open>\n<summary><h3>src/raft.ts')
+  }
+})
+
+const SAVE = {
+  title: 'Save',
+  chapter: 'When to persist',
+  symbols: { 'raft.ts': 'sync' },
+}
+const LOAD = {
+  title: 'Load',
+  chapter: 'Crash recovery',
+  symbols: { 'storage.ts': 'load' },
+}
+const OUTLINE = {
+  files: 'raft.ts messages.ts storage.ts',
+  steps: [SAVE, LOAD],
+  other: { 'raft.ts': 'appendEntries' },
+}
+
+test('a complete outline passes the check', () => {
+  expect(checkOutline(root, 'part2', 'part3', OUTLINE)).toEqual([])
+})
+
+test.each([
+  ['#sync changes', { steps: [LOAD] }],
+  [
+    'no change to src/raft.ts#majority',
+    { steps: [SAVE, { ...LOAD, symbols: { 'raft.ts': 'majority' } }] },
+  ],
+  [
+    'no change to src/storage.ts#gone',
+    { steps: [SAVE, { ...LOAD, symbols: { 'storage.ts': 'gone' } }] },
+  ],
+  ['#gone is unchanged', { other: { 'raft.ts': 'appendEntries gone' } }],
+  ['no heading "Gone"', { steps: [{ ...SAVE, chapter: 'Gone' }] }],
+  ['"Save" comes earlier', { steps: [LOAD, SAVE] }],
+  ['storage.ts is taught', { files: 'raft.ts messages.ts', steps: [SAVE] }],
+  ['no src/gone.ts', { files: `${OUTLINE.files} gone.ts` }],
+])('the check reports: %s', (problem, edit) => {
+  expect(checkOutline(root, 'part2', 'part3', { ...OUTLINE, ...edit })).toEqual([
+    expect.stringContaining(problem),
+  ])
+})
