@@ -55,28 +55,36 @@ export function highlight(name: string, text: string): HighlightedLine[] {
   if (!grammar) return []
   let line: ColorSpan[] = []
   const lines = [line]
+  const append = (length: number, style: string): void => {
+    const last = line[line.length - 1]
+    if (last?.style === style) last.length += length
+    else if (length > 0) line.push({ length, style })
+  }
   const visit = (token: Prism.TokenStream, style: string): void => {
     if (Array.isArray(token)) {
       for (const child of token) visit(child, style)
     } else if (typeof token !== 'string') {
-      const styledType = [token.type, token.alias]
-        .flat()
-        .find((type) => STYLE_BY_TOKEN.has(type))
-      visit(token.content, STYLE_BY_TOKEN.get(styledType ?? '') ?? style)
+      visit(token.content, styleOf(token) ?? style)
     } else {
-      for (const [i, { length }] of token.split('\n').entries()) {
-        if (i > 0) {
-          line = []
-          lines.push(line)
-        }
-        const last = line.at(-1)
-        if (last?.style === style) last.length += length
-        else if (length > 0) line.push({ length, style })
+      let start = 0
+      for (let end = token.indexOf('\n'); end !== -1; end = token.indexOf('\n', start)) {
+        append(end - start, style)
+        line = []
+        lines.push(line)
+        start = end + 1
       }
+      append(token.length - start, style)
     }
   }
   visit(Prism.tokenize(text, grammar), '')
   return lines
+}
+
+function styleOf({ type, alias }: Prism.Token): string | undefined {
+  const styledAlias = Array.isArray(alias)
+    ? alias.find((name) => STYLE_BY_TOKEN.has(name))
+    : alias
+  return STYLE_BY_TOKEN.get(type) ?? STYLE_BY_TOKEN.get(styledAlias ?? '')
 }
 
 /** Returns each line as escaped HTML. @param name as for `highlight`. */

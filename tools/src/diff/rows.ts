@@ -26,7 +26,8 @@ const MARKED_ROW = /^(\d*,\d*)\|([^\n]*<(?:ins|del)>[^\n]*)/gm
 const SPACE_BETWEEN_MARKS = /<\/(ins|del)> <\1>/g
 
 export function changedRows({ path, before, after, diff }: ChangedFile): Row[] {
-  const [oldColors, newColors] = [highlight(path, before), highlight(path, after)]
+  const oldColors = diff.deletedLines > 0 ? highlight(path, before) : []
+  const newColors = highlight(path, after)
   const marked = markWords(diff)
   return diff.blocks
     .flatMap(({ lines }) => lines)
@@ -49,12 +50,15 @@ export function unpairedRows({ path, text }: UnpairedFile, kind: 'ins' | 'del'):
 
 /** The HTML of the lines with changed words, by their old and new numbers. */
 function markWords(diff: DiffFile): Map<string, string> {
-  // One unchanged line is enough to keep two changes apart, and the rest cost time.
+  // Only deleted lines and their replacements get marks, and the rest would cost time.
+  let isReplacing = false
   const blocks = diff.blocks.map((block) => ({
     ...block,
-    lines: block.lines.filter(
-      ({ type }, i) => type !== LineType.CONTEXT || block.lines[i - 1]?.type !== type,
-    ),
+    lines: block.lines.filter(({ type }) => {
+      const wasReplacing = isReplacing
+      if (type !== LineType.INSERT) isReplacing = type === LineType.DELETE
+      return isReplacing || wasReplacing
+    }),
   }))
   const rows = html([{ ...diff, blocks }], {
     drawFileList: false,
