@@ -137,6 +137,7 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
       step('Start each term with a no-op', 'The no-op entry', {
         'messages.ts': 'LogEntry',
         'raft.ts': 'becomeLeader commitUpTo entriesFrom',
+        'service.ts': 'apply',
       }),
       step('Serve reads with ReadIndex', 'ReadIndex', {
         'raft.ts': `reads becomeLeader readIndex sendHeartbeatsSoon sendHeartbeats
@@ -150,7 +151,7 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         'service.ts': 'refusalOf confirm',
       }),
       step('Read under a lease', 'Leader leases', {
-        'raft.ts': `LEASE_PROMISE_MS lease leaseLimitMs constructor
+        'raft.ts': `LEASE_PROMISE_MS lease leaseLimitMs constructor becomeLeader
           ConsensusModuleOptions Timing`,
         'reads.ts': 'constructor isLeased add',
       }),
@@ -245,7 +246,7 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
       }),
       step('Remove a server', 'Removing a server', {
         'raft.ts': 'commitUpTo becomeFollower startPreVote',
-        'changes.ts': 'trackDeparting noteAnswer resumeRemoval noteCommitted',
+        'changes.ts': 'change trackDeparting noteAnswer resumeRemoval noteCommitted',
         'configuration.ts': 'mayCampaign isRemoved',
       }),
       step('Hold a pre-vote', 'Pre-vote', {
