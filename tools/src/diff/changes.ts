@@ -10,18 +10,15 @@ export interface Change {
   readonly declaration?: Declaration | undefined
   /** All of its lines, including unchanged ones. */
   readonly rows: Row[]
-  /** Set if the file couldn't be split, so that this is its whole diff. */
-  readonly syntaxError?: string
+  /** Set if a syntax error kept the file from being split. */
+  readonly isWholeFile?: boolean
 }
 
 /** The changes in file order. Blank lines between declarations are left out. */
-export function splitChanges(file: ChangedFile, from: string, to: string): Change[] {
+export function splitChanges(file: ChangedFile): Change[] {
   const { path, before, after } = file
-  for (const [part, text] of Object.entries({ [to]: after, [from]: before })) {
-    const error = findSyntaxError(text, path)
-    if (error === null) continue
-    return [{ path, rows: changedRows(file), syntaxError: `${part}/${path}, ${error}` }]
-  }
+  if ([before, after].some((text) => findSyntaxError(text, path)))
+    return [{ path, rows: changedRows(file), isWholeFile: true }]
   const [oldLines, newLines] = [describeLines(before, path), describeLines(after, path)]
   const scopes = [oldLines, newLines].map((lines) => lines.map(({ scope }) => scope))
   const changes: Change[] = []

@@ -4,7 +4,7 @@ import { readChapterPassages } from './chapter.ts'
 import { compareParts } from './compare.ts'
 import { readHeadings } from './links.ts'
 import { GROUPED_FILES, listFiles, listSymbols, type Outline } from './outlines.ts'
-import { groupByIdea } from './steps.ts'
+import { findSyntaxErrors, groupByIdea } from './steps.ts'
 
 export function checkOutline(
   root: string,
@@ -15,7 +15,7 @@ export function checkOutline(
   const files = listFiles(outline)
   const lesson = compareParts(root, from, to, files)
   const { steps, other } = groupByIdea(lesson, outline)
-  const syntaxErrors = other.flatMap(({ syntaxError }) => syntaxError ?? [])
+  const syntaxErrors = findSyntaxErrors(lesson)
   if (syntaxErrors.length > 0) return syntaxErrors
   const needed = readChapterPassages(root, to)
     .map(({ path }) => path)

@@ -11,7 +11,7 @@ import { readChangeNote } from './note.ts'
 import { GROUPED_FILES } from './outlines.ts'
 import { renderSteps, stepAnnotations } from './render-steps.ts'
 import { changedRows, unpairedRows } from './rows.ts'
-import { groupByIdea } from './steps.ts'
+import { findSyntaxErrors, groupByIdea } from './steps.ts'
 
 /** How many unchanged lines a file shows around a change. */
 const CONTEXT_LINES = 5
@@ -63,6 +63,7 @@ export function renderDiffPage(
     isReversed: partNumber(from) > partNumber(to),
     notes: addedParts.map((part) => readChangeNote(root, part, link) ?? { part }),
     ...renderSteps(grouping, (heading) => citeChapter(link, to, heading)),
+    syntaxErrors: outline && findSyntaxErrors(lesson),
     hasLesson: files.length > 0,
     files: files.filter((file) => !grouped.includes(file)),
     grouped,

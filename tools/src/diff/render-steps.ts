@@ -56,7 +56,7 @@ function pointerAnchor({ number }: Step, { path, name }: Pointer): string {
 
 function renderBoxes(changes: readonly Change[], otherSteps: readonly Step[]): object[] {
   return mergeFields(changes).map((box) => {
-    const [{ path, declaration, syntaxError }] = box
+    const [{ path, declaration, isWholeFile }] = box
     const rows = box.flatMap((change) => change.rows)
     const isAll = (kind: string) => rows.every((row) => row.kind === kind)
     const verb = isAll('ins') ? 'adds' : isAll('del') ? 'removes' : 'in'
@@ -65,7 +65,7 @@ function renderBoxes(changes: readonly Change[], otherSteps: readonly Step[]): o
       verb: declaration?.isField ? `field${box.length > 1 ? 's' : ''}` : verb,
       names: box.flatMap((change) => change.declaration?.name ?? []),
       isTop: rows.some(({ newLine }) => newLine === 1),
-      syntaxError,
+      isWholeFile,
       alsoIn: otherSteps.filter((step) => box.some((one) => step.changes.includes(one))),
       tables: box.map(({ rows }) => renderRows(rows, { contextLines: CONTEXT_LINES })),
     }

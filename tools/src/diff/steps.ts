@@ -1,4 +1,5 @@
 /** Groups the changes between neighboring parts by idea, following outlines.ts. */
+import { findSyntaxError } from '../source/definitions.ts'
 import { type Change, splitChanges } from './changes.ts'
 import type { PartComparison } from './compare.ts'
 import { type Declaration, findDeclarations } from './declarations.ts'
@@ -27,7 +28,7 @@ export interface Grouping {
 export function groupByIdea(lesson: PartComparison, outline: Outline): Grouping {
   const changes = lesson.changed
     .filter(({ path }) => GROUPED_FILES.includes(path))
-    .flatMap((file) => splitChanges(file, lesson.from, lesson.to))
+    .flatMap(splitChanges)
   const pointers = findPointers(lesson)
   const steps = outline.steps
     .map(({ title, chapter, symbols }) => ({
@@ -45,6 +46,23 @@ export function groupByIdea(lesson: PartComparison, outline: Outline): Grouping 
     .map((step, i) => ({ ...step, number: i + 1 }))
   const shown = new Set(steps.flatMap((step) => step.changes))
   return { steps, other: changes.filter((change) => !shown.has(change)) }
+}
+
+/** Steps can't find their declarations in a file that doesn't parse. */
+export function findSyntaxErrors({
+  from,
+  to,
+  added,
+  changed,
+}: PartComparison): string[] {
+  return [
+    ...added.map(({ path, text }) => ({ file: `${to}/${path}`, text })),
+    ...changed.map(({ path, after }) => ({ file: `${to}/${path}`, text: after })),
+    ...changed.map(({ path, before }) => ({ file: `${from}/${path}`, text: before })),
+  ].flatMap(({ file, text }) => {
+    const error = findSyntaxError(text, file)
+    return error ? `${file}, ${error}` : []
+  })
 }
 
 /** The declarations that gain lines, in the files that aren't grouped. */

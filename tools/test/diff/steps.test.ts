@@ -97,6 +97,17 @@ test.each([
   )
 })
 
+test.each(['part2/src/raft.ts', 'part3/src/storage.ts'])(
+  'the page and the check name a syntax error in %s',
+  (file) => {
+    write(file, 'class {{\n')
+    expect(render()).toContain(`Syntax error in ${file}, line 1`)
+    expect(checkOutline(root, 'part2', 'part3', OUTLINE)).toEqual([
+      expect.stringContaining(`${file}, line 1`),
+    ])
+  },
+)
+
 test('no edit loses a changed line', { tags: 'slow' }, () => {
   const members = fc.shuffledSubarray([
     method('sync', 'a()'),
