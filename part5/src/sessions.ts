@@ -202,9 +202,10 @@ export class Sessions {
   }
 
   private expire(): void {
-    for (let { head } = this.lruList; head; { head } = this.lruList) {
-      if (this.time - head.value.usedAt < this.limits.idleMs) return
-      this.remove(head)
+    while (this.lruList.head) {
+      const oldest = this.lruList.head
+      if (this.time - oldest.value.usedAt < this.limits.idleMs) return
+      this.remove(oldest)
     }
   }
 

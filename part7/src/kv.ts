@@ -151,12 +151,15 @@ export class KeyValueStore {
   private list(prefix: string, limit = Number.POSITIVE_INFINITY): Result {
     const stored = this.stored.clone()
     const each = () => takeWithPrefix(prefix, limit, iteratePairs(stored, prefix))
+    // Copying a large store would block the server, so `pairs` is built only on demand.
     const result = {
       kind: 'listed' as const,
       get pairs() {
         return [...each()]
       },
     }
+    // The HTTP server streams from `each` instead. It isn't enumerable, so that the
+    // result can still be copied and compared as plain data.
     return Object.defineProperty(result, 'each', { value: each })
   }
 }

@@ -99,8 +99,8 @@ const HANDWRITTEN_BUGS = [
   bugFromEdit(
     'a candidate sets no new timer',
     ...(['part1', ['Asking for votes']] as const),
-    quote('part1', 'this.resetElectionTimer()\n    this.countVotes()'),
-    'this.countVotes()',
+    quote('part1', 'wins the next term.\n    this.resetElectionTimer()'),
+    'wins the next term.',
   ),
   bugFromEdit(
     'a real timer is used',
