@@ -13,7 +13,8 @@
  * each. With `--check` it changes nothing and fails if one is out of date. To refer to a
  * test, put its name in single quotes.
  *
- * The same command updates the links in docs/go.md and the README's reading times.
+ * The same command captions each experiment's diff with the place to edit, and updates
+ * the links in docs/go.md and the README's reading times.
  */
 import { isUtf8 } from 'node:buffer'
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs'
@@ -22,8 +23,11 @@ import { createProgram } from '../../tools/src/cli/command.ts'
 import { runMain } from '../../tools/src/cli/exit.ts'
 import { printLine } from '../../tools/src/cli/print.ts'
 import { ROOT } from '../../tools/src/cli/root.ts'
+import { unbroken } from '../../tools/src/cli/wrap.ts'
+import { locateChange } from '../../tools/src/markdown/changes.ts'
 import { markdownFiles } from '../../tools/src/markdown/files.ts'
 import {
+  type CodeBlock,
   parseCodeBlocks,
   parseComments,
   UnclosedBlockError,
@@ -54,7 +58,8 @@ interface Excerpt {
   readonly lines: readonly string[]
 }
 
-const CAPTION_PATTERN = /^ *<sub>\[.*\]\(.*#L\d+.*\)<\/sub>$/
+const CAPTIONED_MARKER = /^(?:excerpt|change):/
+const CAPTION_PATTERN = /^ *<sub>(\[.*\]\(.*#L\d+.*\)|Edit .*)<\/sub>$/
 
 /**
  * Updates a chapter's code blocks and their captions from the source.
@@ -71,18 +76,20 @@ export function fillExcerpts(
   const differences: string[] = []
   if (problems.length > 0) return { text, differences, problems }
   for (const block of parseCodeBlocks(text).reverse()) {
-    if (!block.marker.startsWith('excerpt:')) continue
+    if (!CAPTIONED_MARKER.test(block.marker)) continue
     try {
-      const excerpt = excerptFor(block.marker, readSource)
+      const { code, caption } = contentsOf(block, readSource, pathToRoot)
       const start = block.firstLine - 1
       const fenceIndex = start + block.lines.length
       const hasCaption =
         lines[fenceIndex + 1] === '' && CAPTION_PATTERN.test(lines[fenceIndex + 2] ?? '')
       const end = fenceIndex + (hasCaption ? 3 : 1)
-      const caption = captionFor(excerpt, pathToRoot)
-      const expected = [...excerpt.lines, lines[fenceIndex]?.trim(), '', caption].map(
-        (line) => (line ? block.indentation + line : ''),
-      )
+      const expected = [
+        ...code,
+        lines[fenceIndex]?.trim(),
+        '',
+        `<sub>${caption}</sub>`,
+      ].map((line) => (line ? block.indentation + line : ''))
       if (expected.join('\n') === lines.slice(start, end).join('\n')) continue
       differences.unshift(
         `${block.firstLine}: differs from ${markerAddress(block.marker)}`,
@@ -115,7 +122,7 @@ function findMarkerProblems(text: string): string[] {
   return parseComments(text).flatMap(({ text, line, hasBlock }) => {
     if (text === null || !MARKER_PATTERN.test(text))
       return `${line}: ${NO_MARKER_MESSAGE}`
-    const isStray = text.startsWith('excerpt:') && !hasBlock
+    const isStray = CAPTIONED_MARKER.test(text) && !hasBlock
     return isStray ? `${line}: no block of code follows this` : []
   })
 }
@@ -125,19 +132,39 @@ const NO_MARKER_MESSAGE =
   '<!-- excerpt: part1/src/messages.ts#Role -->'
 
 function markerAddress(marker: string): string {
-  return marker.replace('excerpt:', '').trim()
+  return marker.replace(CAPTIONED_MARKER, '').trim()
 }
 
 const ADDRESS_PATTERN =
   /^(?<file>\S+?)#(?<symbol>'.+'|\S+?)(?: from "(?<from>.+?)")?(?: to "(?<to>.+?)")?$/
 
-/** Markdown, so that it shows on a code host as well as on the site. */
-function captionFor(
-  { file, symbol, firstLine, lines }: Excerpt,
+/** The caption is Markdown, so that it shows on a code host as well as on the site. */
+function contentsOf(
+  { marker, lines: diff }: CodeBlock,
+  readSource: (file: string) => string,
   pathToRoot: string,
-): string {
-  const href = `${posix.join(pathToRoot, file)}#L${firstLine}-L${firstLine + lines.length - 1}`
-  return `<sub>[\`${symbol}\` in ${file}](${href})</sub>`
+): { code: readonly string[]; caption: string } {
+  const link = (text: string, file: string, from: number, to: number): string =>
+    `[${text}](${posix.join(pathToRoot, file)}#L${from}-L${to})`
+  if (marker.startsWith('excerpt:')) {
+    const { file, symbol, firstLine, lines } = excerptFor(marker, readSource)
+    const lastLine = firstLine + lines.length - 1
+    const caption = link(`\`${symbol}\` in ${file}`, file, firstLine, lastLine)
+    return { code: lines, caption }
+  }
+  const file = markerAddress(marker)
+  // An exercise exists only in the reader's clone.
+  if (file.startsWith('exercises/')) return { code: diff, caption: `Edit ${file}` }
+  const place = locateChange(readSource(file), diff)
+  if (!place) {
+    throw new ExcerptError(
+      `this diff must match ${file} in exactly one place; ` +
+        `run ${unbroken('npm run propagate')}, or edit the diff`,
+    )
+  }
+  const { firstLine, lastLine } = place
+  const caption = `Edit ${link(`${file}, line ${firstLine}`, file, firstLine, lastLine)}`
+  return { code: diff, caption }
 }
 
 function excerptFor(marker: string, readSource: (file: string) => string): Excerpt {

@@ -20,8 +20,6 @@ import { unbroken } from '../../tools/src/cli/wrap.ts'
 import { checkOutline } from '../../tools/src/diff/check-outline.ts'
 import { OUTLINES } from '../../tools/src/diff/outlines.ts'
 import { loadPart } from '../../tools/src/explore/load.ts'
-import { applyChange, changeBlocks } from '../../tools/src/markdown/changes.ts'
-import { markdownFiles } from '../../tools/src/markdown/files.ts'
 import * as copySafety from '../../tools/src/model-check/copy-safety.ts'
 import {
   EQUIVALENTS_FILE,
@@ -43,15 +41,6 @@ const CHECKLIST = `The model checker restores it by copying its fields, so make 
 
 function read(file: string): string {
   return existsSync(join(ROOT, file)) ? readFileSync(join(ROOT, file), 'utf8') : ''
-}
-
-function staleChangeBlocks(): string[] {
-  return markdownFiles(ROOT).flatMap((file) =>
-    changeBlocks(read(file))
-      .filter(({ path }) => path.startsWith('part'))
-      .filter(({ path, block }) => applyChange(read(path), block.lines) === false)
-      .map(({ block }) => `${file}:${block.firstLine} no longer applies; ${PROPAGATE}`),
-  )
 }
 
 function staleQuotes(): string[] {
@@ -122,7 +111,6 @@ async function unreviewedClasses(): Promise<string[]> {
 
 const CHECKS: Record<string, () => string[] | Promise<string[]>> = {
   'gallery and variation patches': () => stalePatches(ROOT),
-  'changes in the chapters': staleChangeBlocks,
   'quotes in tests and equivalent mutants': staleQuotes,
   'the diffs’ steps': staleOutlines,
   'the playground’s rules': stalePlaygroundRules,

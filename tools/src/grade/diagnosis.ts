@@ -1,8 +1,5 @@
 /** Adds what reading the student's code reveals, which beats any hint from a symptom. */
-import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
-import { ROOT } from '../cli/root.ts'
-import { unbroken } from '../cli/wrap.ts'
 import {
   codeFrame,
   type Escape,
@@ -11,6 +8,7 @@ import {
 } from '../diagnose/diagnosis.ts'
 import { findEscapes } from '../diagnose/escapes.ts'
 import { describeSuspects } from '../diagnose/index.ts'
+import { warnIfSolutionIsEdited } from '../exercise/edited-solution.ts'
 import { basePartName } from '../parts/find.ts'
 import type { TracedFailure } from './failure.ts'
 
@@ -37,18 +35,6 @@ export async function diagnoseSubmission(
       ...formatDiagnoses('warning', otherEscapes, code),
     ],
   }
-}
-
-/** The chapters' experiments edit the part, whose methods stand in for the student's. */
-export function warnIfSolutionIsEdited(part: string): string[] {
-  const { status } = spawnSync('git', ['diff', '--quiet', '--', `${part}/src`], {
-    cwd: ROOT,
-  })
-  if (status !== 1) return []
-  return [
-    `warning: ${part}/src has been edited, and the grader compares your code with it.\n` +
-      `  If that was an experiment, undo it with: ${unbroken(`git restore ${part}/src`)}`,
-  ]
 }
 
 /** The real time may serve only for logging, so it needs other evidence against it. */

@@ -6,8 +6,8 @@ import { stringify } from 'csv-stringify/sync'
 import pLimit from 'p-limit'
 import { UsageError } from '../cli/exit.ts'
 import { printError } from '../cli/print.ts'
+import { warnIfSolutionIsEdited } from '../exercise/edited-solution.ts'
 import { pluralize } from '../testlog/plural.ts'
-import { warnIfSolutionIsEdited } from './diagnosis.ts'
 import {
   type ClassOptions,
   markStudent,

@@ -10,11 +10,19 @@ import {
   readPlan,
   shortName,
 } from '../exercise/plan.ts'
-import { parseCodeBlocks, parseHeadings, parseLinks } from '../markdown/read.ts'
+import {
+  type CodeBlock,
+  parseCodeBlocks,
+  parseHeadings,
+  parseLinks,
+} from '../markdown/read.ts'
 
 const PREFACE =
   '> This copy hides the solution; `…` marks an omitted expression. ' +
   'The commands run the finished part. Pass your exercise instead to run your own code.'
+const HIDDEN_EXPERIMENT =
+  '*This experiment and its output are left out because it edits the finished code. ' +
+  'Try it in the full chapter later.*'
 
 interface ChapterPaths {
   readonly root: string
@@ -48,23 +56,31 @@ export async function writeSpoilerFreeChapter(
   return `${relative(root, file)}:${line}`
 }
 
-/** Hides excerpts of these methods, and all experiments, whose diffs also show code. */
+/**
+ * Hides excerpts of these methods, and all experiments: their diffs show code too, and
+ * their output would be wrong for the unedited code.
+ */
 export function hideSolutionBlocks(text: string, methods: ReadonlySet<string>): string {
   const lines = text.split('\n')
-  // From the end, so that the positions of earlier blocks stay valid.
-  for (const block of parseCodeBlocks(text).toReversed()) {
-    const { marker, firstLine, indentation } = block
-    const [kind, target = ''] = marker.split(': ')
+  const replacements = new Map<CodeBlock, string[]>()
+  let isInExperiment = false
+  for (const block of parseCodeBlocks(text)) {
+    const [kind, target = ''] = block.marker.split(': ')
     const [symbol = ''] = target.split(' ')
-    const isHidden = kind === 'change' || (kind === 'excerpt' && methods.has(symbol))
-    if (!isHidden) continue
-    const placeholder =
-      kind === 'change'
-        ? '*This experiment is left out because it edits the finished code. Try it in the full chapter later.*'
-        : `*The code of \`${shortName(symbol)}\` is hidden because you'll write it yourself.*`
+    if (kind === 'change' || (isInExperiment && block.language === 'console')) {
+      replacements.set(block, isInExperiment ? [] : [HIDDEN_EXPERIMENT])
+      isInExperiment = kind === 'change'
+    } else if (kind === 'excerpt' && methods.has(symbol)) {
+      replacements.set(block, [
+        `*The code of \`${shortName(symbol)}\` is hidden because you'll write it yourself.*`,
+      ])
+    }
+  }
+  // From the end, so that the positions of earlier blocks stay valid.
+  for (const [block, replacement] of [...replacements].reverse()) {
+    const indented = replacement.map((line) => block.indentation + line)
     // Including the comment above it, and both fences.
-    const length = block.lines.length + 3
-    lines.splice(firstLine - 3, length, `${indentation}${placeholder}`)
+    lines.splice(block.firstLine - 3, block.lines.length + 3, ...indented)
   }
   return lines.join('\n')
 }

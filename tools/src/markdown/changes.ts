@@ -20,6 +20,18 @@ export function applyChange(source: string, diff: readonly string[]): string | f
   return pieces.length === 2 && pieces.join(diffSide(diff, '+'))
 }
 
+/** The lines that the diff quotes; null unless it matches in exactly one place. */
+export function locateChange(
+  source: string,
+  diff: readonly string[],
+): { firstLine: number; lastLine: number } | null {
+  const quoted = diffSide(diff, '-')
+  const [before = '', ...rest] = source.split(quoted)
+  if (rest.length !== 1) return null
+  const firstLine = before.split('\n').length
+  return { firstLine, lastLine: (before + quoted).split('\n').length - 1 }
+}
+
 function diffSide(diff: readonly string[], sign: '-' | '+'): string {
   const lines = diff.filter((line) => line.startsWith(sign) || line.startsWith(' '))
   return lines.map((line) => `${line.slice(1)}\n`).join('')
