@@ -6,6 +6,12 @@ import { renderFence } from './code-blocks.ts'
 import { listGalleryBugs } from './gallery-list.ts'
 import { addGeneratedLinks, type State } from './generated-links.ts'
 import { GeneratedPages } from './generated-pages.ts'
+import {
+  addImageSizes,
+  makeImagesFocusable,
+  serveImagesFromRoot,
+  type Token,
+} from './images.ts'
 import { findRepository, showCloneCommands } from './repository.ts'
 import { anchorGlossaryEntries, miniSearch } from './search.ts'
 import { sharedFiles } from './shared-files.ts'
@@ -41,6 +47,7 @@ export default defineConfig({
       listGalleryBugs(md)
       if (repository) showCloneCommands(md, repository)
       md.core.ruler.push('source-links', linkToSource)
+      md.core.ruler.push('image-sizes', addImageSizes)
       md.core.ruler.push('public-images', serveImagesFromRoot)
       md.core.ruler.push('pictures', makeImagesFocusable)
       md.core.ruler.push('generated-links', (state) => {
@@ -84,36 +91,6 @@ export default defineConfig({
     },
   },
 })
-
-interface Token {
-  readonly type: string
-  content: string
-  readonly children: Token[] | null
-  attrGet(name: string): string | null
-  attrSet(name: string, value: string): void
-}
-
-/** A code host finds the images in `public`, but the site serves that at its root. */
-function serveImagesFromRoot({ tokens }: { tokens: Token[] }): void {
-  for (const token of tokens.flatMap((token) => token.children ?? token)) {
-    if (token.type.startsWith('html_'))
-      token.content = token.content.replace(/(src|srcset)="(\.\/)?public\//g, '$1="/')
-    const source = token.type === 'image' && token.attrGet('src')
-    if (source) token.attrSet('src', source.replace(/^(\.\/)?public\//, '/'))
-  }
-}
-
-/** Images scroll horizontally on phones. Focus lets keyboard users scroll them too. */
-function makeImagesFocusable({ tokens }: { tokens: Token[] }): void {
-  for (const [i, token] of tokens.entries()) {
-    if (token.type === 'html_block') {
-      token.content = token.content.replace('<picture>', '<picture tabindex="0">')
-    }
-    const children = tokens[i + 1]?.children ?? []
-    const isPicture = children.some(({ type }) => type === 'image')
-    if (token.type === 'paragraph_open' && isPicture) token.attrSet('tabindex', '0')
-  }
-}
 
 /** Rewrites links to repository files and directories to point at their source pages. */
 function linkToSource({ tokens }: { tokens: Token[] }): void {
