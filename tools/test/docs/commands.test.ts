@@ -40,6 +40,11 @@ for (const file of markdownFiles(ROOT)) {
           `${location}\n${outputTail}`,
         ).toBeNull()
         expect(exitCode, `exit code of ${location}\n${outputTail}`).toBe(step.exitCode)
+        // Readers don't see the exit code in the marker.
+        if (step.changes.length > 0 && exitCode !== 0)
+          expect(step.output.join('\n'), `${location} must quote its failure`).toMatch(
+            /FAIL|fails:|Error|Violation|violated/,
+          )
       }
     } finally {
       scratch.undo()
@@ -47,6 +52,19 @@ for (const file of markdownFiles(ROOT)) {
     }
   })
 }
+
+test('a new exercise comes with a warning if an experiment is left over', {
+  timeout: 3 * COMMAND_TIMEOUT_MS,
+}, async () => {
+  const create = async () =>
+    (await scratch.run('npm run exercise -- part1 --force')).output
+  await scratch.run('git add part1/src')
+  expect(await create()).not.toContain('warning')
+  await scratch.run('echo >>part1/src/raft.ts')
+  expect(await create()).toMatch(/warning: part1.*git restore part1\/src.*--force/s)
+  await scratch.run('git restore part1/src')
+  scratch.clean()
+})
 
 describe('a console block', () => {
   const fence = '```'

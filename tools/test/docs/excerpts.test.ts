@@ -71,6 +71,25 @@ test('a symbol is quoted in full, without its comment or indentation', () => {
   expect(bodyOf("a.ts#'it comes back'")).toMatch(/^scenario(.|\n)*\n\}\)\n$/)
 })
 
+const experiment = (file: string, diff: string) =>
+  `<!-- change: ${file} -->\n${fence}diff\n${diff}\n${fence}\n`
+
+test.each([
+  ['a.ts', 'Edit [a.ts, line 6](../a.ts#L6-L7)'],
+  ['exercises/part1/a.ts', 'Edit exercises/part1/a.ts'],
+])('an experiment in %s gets one caption', (file, caption) => {
+  const chapter = experiment(file, " type Role =\n-  | 'Follower'\n+  | 'A'\n+  | 'B'")
+  const { text } = fill(chapter)
+  expect(text).toBe(`${chapter}\n<sub>${caption}</sub>\n`)
+  expect(fill(text.replace('line 6', 'line 9')).text).toBe(text)
+})
+
+test.each(['-missing', '-  }'])('an experiment must match once, unlike "%s"', (diff) => {
+  expect(fill(experiment('a.ts', diff)).problems).toEqual([
+    expect.stringContaining('1: this diff must match a.ts in exactly one place'),
+  ])
+})
+
 test('an excerpt can be limited to a range of lines', () => {
   const address = 'a.ts#Server.call from "if (id)" to "}"'
   expect(bodyOf(address)).toBe('if (id) {\n  this.id = id\n}\n')

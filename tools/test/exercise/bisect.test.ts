@@ -72,11 +72,18 @@ test('the spoiler-free chapter hides the solution’s code', () => {
     '-the solution',
     '```',
     '',
+    '<!-- change: part1/src/server.ts -->\n```diff\n-the solution\n```\n',
+    '<!-- run exit 1 -->\n```console\n$ with the edits\n```\n',
+    '<!-- run -->\n```console\n$ without them\n```\n',
     'After.',
   ].join('\n')
   const redacted = hideSolutionBlocks(chapter, new Set(['part1/src/raft.ts#A.vote']))
   expect(redacted).toContain('The code of `vote` is hidden')
   expect(redacted).toContain('a helper')
+  expect(redacted.match(/This experiment|\$ .*/g)).toEqual([
+    'This experiment',
+    '$ without them',
+  ])
   expect(redacted).not.toContain('the solution')
   expect(redacted).toMatch(/^Before\..*After\.$/s)
 })
