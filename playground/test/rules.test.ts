@@ -328,6 +328,7 @@ test('every rule fires, and only for the expected kinds of event', {
     commitAsLeader: 'commit Leader',
     commitAsFollower: 'commit Follower',
     apply: 'apply',
+    skipRetry: 'apply',
     saveVote: 'persist',
     saveLog: 'persist',
     recover: 'append',

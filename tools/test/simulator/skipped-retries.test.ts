@@ -2,8 +2,10 @@ import { expect, test } from 'vitest'
 import type { ServerDependencies } from '../../src/simulator/part.ts'
 import { Simulation } from '../../src/simulator/simulation.ts'
 import { testLogger } from '../../src/testlog/logger.ts'
+import { explainEvent, parseEventFields } from '../../src/viz/page/explanation.ts'
 import { skippedRetriesAt } from '../../src/viz/page/facts/entries.ts'
-import { pageOf } from '../viz/logs.ts'
+import { storyOf } from '../../src/viz/page/story.ts'
+import { logOf, pageOf } from '../viz/logs.ts'
 
 const ENTRY = { term: 1, command: '{"op":"put","key":"k","session":[1,1,0]}' }
 
@@ -43,4 +45,22 @@ test.each([
   expect(log.match(/"event":"apply"/g)).toHaveLength(2)
   const { timeline } = await pageOf(log)
   expect([...skippedRetriesAt(timeline, 1, timeline.rows)]).toEqual(marks)
+})
+
+test.each([
+  [[5], 'entry 5 as a retry of entry 4'],
+  [[5, 6], 'entries 5 and 6 as retries of entry 4'],
+  [[5, 6, 7, 8], '4 entries as retries'],
+])('the timeline tells of skipping %j once, and explains it', async (indexes, text) => {
+  const skips = [1, 0].flatMap((server) =>
+    indexes.map((index) => ({ event: 'apply', server, index, skippedRetryOf: 4 })),
+  )
+  const { timeline } = await pageOf(
+    logOf({ event: 'apply', server: 1, index: 4 }, ...skips),
+  )
+  expect(storyOf(timeline).map(({ text }) => text)).toEqual([`Server 1 skipped ${text}`])
+  const ruleAt = (row: number) =>
+    explainEvent(timeline, row, parseEventFields(''), null).rule?.text
+  expect(ruleAt(0)).not.toContain('session')
+  expect(ruleAt(1)).toContain('session')
 })

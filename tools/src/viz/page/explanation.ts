@@ -146,6 +146,7 @@ function ruleAt(
 ): RuleName | null {
   const role = roleName(timeline.role[row] ?? 0)
   const was = roleName(stateBefore(timeline, row).role)
+  const skip = timeline.header.skippedRetries?.find((each) => each.row === row)
   const event = {
     ...fields,
     event: timeline.eventName(row),
@@ -154,6 +155,7 @@ function ruleAt(
     ...(was !== 'Unknown' && { was: was as Role }),
     ...(args && { rpc: toRpc(timeline, row, args) }),
     ...(index !== undefined && { index }),
+    ...(skip && { skippedRetryOf: skip.original }),
   }
   // Part 1 has no log.
   const { commitIndex } = timeline.stateAt(timeline.lane[row] ?? 0, row)

@@ -6,6 +6,7 @@ import {
   FLAG,
   type MembershipChange,
   type OperationSpan,
+  type SkippedRetry,
 } from '../../shared/page-format.ts'
 import { EVENT, floorIndex, type LogEntry, NONE, type Timeline } from '../timeline.ts'
 import { commitChange, installedAt } from './entries.ts'
@@ -23,6 +24,7 @@ type Details =
   /** `isCommitted`: by this leader, in this term. */
   | { kind: 'stuck'; entry: LogEntry; isCommitted: boolean }
   | { kind: 'membership'; change: MembershipChange; isCommitted: boolean }
+  | { kind: 'skip'; index: number; original: number }
   | { kind: 'transfer' }
 
 export type Milestone = Readonly<Details & { row: number; lane: number }>
@@ -57,12 +59,15 @@ class MilestoneFinder {
     const { faultEvents = [], operations } = timeline.header
     const faults = new Map(faultEvents.map(({ row, fault }) => [row, fault]))
     const returns = new Map(operations.map((operation) => [operation.toRow, operation]))
+    const skips = firstSkips(timeline)
     for (let row = 0; row < timeline.rows; row += 1) {
       const lane = timeline.lane[row] ?? 0
       const event = timeline.event[row]
       if (timeline.has(row, FLAG.teardown | FLAG.reply)) continue
       const operation = event === EVENT.return && returns.get(row)
+      const skip = event === EVENT.apply && skips.get(row)
       if (operation) this.add(row, { kind: 'operation', operation })
+      else if (skip) this.add(row, { kind: 'skip', ...skip })
       else if (event === EVENT.fault) this.addFault(row, faults.get(row))
       else if (event === EVENT.append) this.addAppend(row, lane)
       else if (event === EVENT.commit) this.addCommit(row, lane)
@@ -166,6 +171,14 @@ class MilestoneFinder {
       this.lagging.delete(lane)
     }
   }
+}
+
+/** By row. Every server skips a retry, and again after a restart, but only once is news. */
+function firstSkips({ header }: Timeline): Map<number, SkippedRetry> {
+  const byIndex = new Map(
+    header.skippedRetries?.toReversed().map((skip) => [skip.index, skip]),
+  )
+  return new Map([...byIndex.values()].map((skip) => [skip.row, skip]))
 }
 
 /** False for a no-op or a configuration. */

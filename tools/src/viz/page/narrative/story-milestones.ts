@@ -2,7 +2,7 @@
 
 import type { Fault } from '../../../testlog/event.ts'
 import { describeFault, serverFaultVerb } from '../../shared/fault-kinds.ts'
-import type { OperationSpan } from '../../shared/page-format.ts'
+import type { OperationSpan, SkippedRetry } from '../../shared/page-format.ts'
 import type { Milestone } from '../facts/milestones.ts'
 import { authorOf, membersAt } from '../facts/servers.ts'
 import { countWithNoun } from '../format-numbers.ts'
@@ -81,6 +81,13 @@ export function addMilestone(
     group(`${kind} ${operation.outcome}`, kind, operation, (_, all) =>
       describeOperations(all),
     )
+  } else if (milestone.kind === 'skip') {
+    group(
+      `skip ${lane}`,
+      'retry',
+      milestone,
+      (_, all) => `${name()} skipped ${describeSkips(all)}`,
+    )
   } else {
     const text = `${name()} asked server ${timeline.peer[row]} to take over as leader`
     group(text, 'transfer', row, () => text)
@@ -133,6 +140,18 @@ function describeChange(
   if (!isCommitted)
     return `proposed to ${verb} ${name}, but did not commit the change in that term`
   return `${verb === 'add' ? 'added' : 'removed'} ${name}, making the members {${membersAt(timeline, row).join(', ')}}`
+}
+
+function describeSkips(all: readonly SkippedRetry[]): string {
+  const entries = (indexes: readonly number[]) => {
+    const names = [...new Set(indexes)].map(String)
+    return `${names.length > 1 ? 'entries' : 'entry'} ${listWords(names)}`
+  }
+  if (all.length > MAX_LISTED_OPERATIONS)
+    return `${countWithNoun(all.length, 'entry', 'entries')} as retries`
+  const skipped = entries(all.map(({ index }) => index))
+  const originals = entries(all.map(({ original }) => original))
+  return `${skipped} as ${all.length > 1 ? 'retries' : 'a retry'} of ${originals}`
 }
 
 type Link = readonly [from: number, to: number]
