@@ -199,10 +199,11 @@ const RESET_SCRIPT = `${searchScript('')}
   const buttons = [...document.querySelectorAll('.count button')]
   buttons.find((button) => button.textContent === 'Show all')?.click()`
 
-/** A search with few matches, one with many, and two filters. */
+/** Searches with few matches, with many, and across columns, and two filters. */
 const ACTION_SCRIPTS: Readonly<Record<string, string>> = {
   'search "value123"': searchScript('value123'),
   'search "becomes"': searchScript('becomes'),
+  'search "Server 2 s"': searchScript('Server 2 s'),
   'filter: heartbeats': clickScript('Hide heartbeats'),
   'filter: server 2': clickScript('Server 2'),
 }

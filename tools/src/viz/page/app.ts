@@ -263,7 +263,7 @@ export class App {
     this.layout = this.newLayout(this.table.rowHeightOf(this.viewMode))
     this.table.show(this.layout, this.viewMode, this.filters.servers, {
       rows: this.filtered.found,
-      text: fieldQuery(this.filters.text) === null ? this.filters.text : '',
+      text: this.filters.text,
     })
     const { filters, filtered, spacing, viewMode } = this
     this.toolbar.show({

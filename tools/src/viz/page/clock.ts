@@ -7,6 +7,8 @@ const DAY_MS = 24 * HOUR_MS
 const MIN_EPOCH_MS = 1e11
 const MAX_EPOCH_MS = 1e14
 
+type TimeMatcher = (elapsedMs: number) => boolean
+
 /** Formats the time of a row: time of day for wall-clock logs, otherwise elapsed ms. */
 export class Clock {
   readonly isWallClock: boolean
@@ -75,9 +77,39 @@ export class Clock {
     return [isNextDay ? ms + DAY_MS : ms, 1000 * half]
   }
 
+  /**
+   * Sets a 1 in `found` for each row whose time starts with `text`. A number must have
+   * all its whole digits, or a search for 42 would find every row from 420 to 429 ms.
+   */
+  find(text: string, found: Uint8Array): void {
+    const isMatch = this.isWallClock ? this.timeOfDayMatcher(text) : elapsedMatcher(text)
+    if (!isMatch) return
+    for (let row = 0; row < this.times.length; row += 1)
+      if (isMatch(this.times[row] ?? 0)) found[row] = 1
+  }
+
+  private timeOfDayMatcher(text: string): TimeMatcher | null {
+    if (!/^\d\d:[\d:.]*$/.test(text)) return null
+    const complete = (padding: string) =>
+      Date.parse(`1970-01-01T${text}${padding.slice(text.length)}Z`)
+    const [from, to] = [complete('00:00:00.000'), complete('23:59:59.999')]
+    return (ms) => {
+      const time = Math.floor(toMicrosecond(this.startTime + ms)) % DAY_MS
+      return from <= time && time <= to
+    }
+  }
+
   private isoTimestamp(row: number): string {
     return new Date(toMicrosecond(this.startTime + (this.times[row] ?? 0))).toISOString()
   }
+}
+
+function elapsedMatcher(text: string): TimeMatcher | null {
+  const [, whole, tenth] = /^(\d+(?:,\d{3})*)(?:\.(\d)?)?$/.exec(text) ?? []
+  if (whole === undefined) return null
+  const tenths = 10 * Number(whole.replaceAll(',', ''))
+  const [from, to] = [tenths + Number(tenth ?? 0), tenths + Number(tenth ?? 9)]
+  return (ms) => from <= Math.round(ms * 10) && Math.round(ms * 10) <= to
 }
 
 /** A date's rounding error can push a time across the boundary of a millisecond. */

@@ -1,6 +1,7 @@
 import { FLAG, UNRECOGNIZED } from '../shared/page-format.ts'
 import { lostRpcs } from './facts/messages.ts'
 import { citedRows } from './narrative/conflict.ts'
+import { findShownText } from './search.ts'
 import type { Timeline } from './timeline.ts'
 
 /** The search and the filters that hide events from the table. */
@@ -86,8 +87,8 @@ export function defaultFilters(timeline: Timeline): Filters {
 }
 
 /**
- * @param foundRows for a field query, a 1 for each row whose raw line matches. If null,
- * the displayed text is searched instead.
+ * @param foundRows for a field query, a 1 for each row whose raw line matches. Rows that
+ * display the search text match too.
  */
 export function applyFilters(
   timeline: Timeline,
@@ -99,9 +100,8 @@ export function applyFilters(
     ({ kind, id }) => kind === 'server' && filters.servers.includes(id),
   )
   const methodHidden = methods.map((name) => filters.methods.includes(name))
-  const hits = foundRows ?? (filters.text ? timeline.find(filters.text) : null)
-  // In a text log, `term=3` is part of the message rather than a JSON field.
-  if (foundRows && timeline.isPartial) timeline.message.find(filters.text, foundRows)
+  const shown = filters.text ? findShownText(timeline, filters.text) : null
+  const hits = foundRows?.map((hit, row) => hit | (shown?.[row] ?? 0)) ?? shown
   const eventHidden = events.map((name) => filters.events.includes(name))
   const hidden = { ...EMPTY_FILTER_RESULT.hidden }
   const lost = lostRpcs(timeline)

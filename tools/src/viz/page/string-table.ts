@@ -14,6 +14,11 @@ export class TextColumn {
     return this.texts.get(this.indexes[row] ?? 0)
   }
 
+  /** The row's string as `searchable` would return it, but far faster. */
+  searchableAt(row: number): string {
+    return this.texts.getSearchable(this.indexes[row] ?? 0)
+  }
+
   /** The index of a row's string. Equal indexes mean equal strings, and 0 means none. */
   numberAt(row: number): number {
     return this.indexes[row] ?? 0
@@ -49,6 +54,11 @@ export class PackedStrings {
     return utf8.decode(this.bytes.subarray(this.starts[index], this.starts[index + 1]))
   }
 
+  getSearchable(index: number): string {
+    this.searchText ??= toSearchable(this.bytes)
+    return this.searchText.slice(this.starts[index], this.starts[index + 1])
+  }
+
   /** A 1 for each string that contains `text`; ASCII letters match in any case. */
   find(text: string): Uint8Array {
     const found = new Uint8Array(this.lengths.length)
@@ -69,6 +79,10 @@ export function toSearchable(bytes: Uint8Array): string {
   return latin1.decode(bytes).toLowerCase()
 }
 
+export function searchable(text: string): string {
+  return toSearchable(new TextEncoder().encode(text))
+}
+
 /**
  * Sets a 1 in `found` for each string that contains `text`.
  * @param haystack the concatenated strings, from `toSearchable`.
@@ -81,7 +95,7 @@ export function markMatches(
   found: Uint8Array,
   first = 0,
 ): void {
-  const needle = toSearchable(new TextEncoder().encode(text))
+  const needle = searchable(text)
   let index = first
   let end = lengths[index] ?? 0
   let at = haystack.indexOf(needle)

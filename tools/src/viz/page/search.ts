@@ -1,0 +1,109 @@
+/**
+ * Finds text as the rows display it, in either view mode. A row is put together from
+ * several columns, and doing that for a million rows on each keystroke would be slow. So
+ * we search the columns, and assemble only the rows where a match could span two.
+ */
+import { roleLetter, subjectParts, unknownKind } from './labels.ts'
+import { searchable } from './string-table.ts'
+import { EVENT, type Timeline } from './timeline.ts'
+
+/** What a row puts between its message and its summary of fields. */
+const SEPARATOR = /[:·]/
+const DOT = searchable(' · ')
+const CHIP = /^[fcl†]\d+$/i
+
+/** The words before a row's message, such as "Server 1 ", and how they match. */
+interface Opening {
+  readonly isMatch: boolean
+  /** For each match that could begin here, what the rest of the row must start with. */
+  readonly continuations: readonly string[]
+}
+
+/** A 1 for each row that shows this text; ASCII letters match in any case. */
+export function findShownText(timeline: Timeline, text: string): Uint8Array {
+  const found = timeline.find(text)
+  findInSentences(timeline, text, found)
+  findInLanes(timeline, text.toLowerCase(), found)
+  timeline.clock.find(text, found)
+  return found
+}
+
+function findInSentences(timeline: Timeline, text: string, found: Uint8Array): void {
+  const needle = searchable(text)
+  const { lanes, events } = timeline.header
+  // Only a row that has the words before the first separator can match across it.
+  const hasSeparator = SEPARATOR.test(text)
+  const beginning = text.split(SEPARATOR, 1)[0]?.trim()
+  const hasBeginning = hasSeparator && beginning ? timeline.find(beginning) : null
+  const openings = new Map<number, Opening>()
+  for (let row = 0; row < timeline.rows; row += 1) {
+    if (found[row] === 1) continue
+    const author =
+      (timeline.clientAt(row) + 1) * lanes.length + (timeline.lane[row] ?? 0)
+    const kind = author * events.length + (timeline.event[row] ?? 0)
+    const key = 2 * kind + (timeline.rpc[row] === 0 ? 0 : 1)
+    let opening = openings.get(key)
+    if (!opening) {
+      opening = openingOf(timeline, row, needle)
+      openings.set(key, opening)
+    }
+    const maySpan =
+      opening.continuations.length > 0 || (hasSeparator && hasBeginning?.[row] !== 0)
+    if (opening.isMatch) found[row] = 1
+    else if (maySpan) {
+      for (const body of bodiesOf(timeline, row, hasSeparator)) {
+        const continues = opening.continuations.some((rest) => body.startsWith(rest))
+        if (continues || body.includes(needle)) found[row] = 1
+      }
+    }
+  }
+}
+
+function openingOf(timeline: Timeline, row: number, needle: string): Opening {
+  const [initial, roomy, label] = subjectParts(timeline, row) ?? ['', '', '']
+  const kind = unknownKind(timeline, row)
+  const spellings = [initial + roomy + label, initial + label].map((subject) =>
+    searchable([subject, kind].map((word) => (word ? `${word} ` : '')).join('')),
+  )
+  const continuations = [...needle.matchAll(/ /g)]
+    .map(({ index }) => index + 1)
+    .filter((at) => spellings.some((text) => text.endsWith(needle.slice(0, at))))
+    .map((at) => needle.slice(at))
+  return { isMatch: spellings.some((text) => text.includes(needle)), continuations }
+}
+
+/** The searchable text after the opening, as `cells.ts` draws it in lanes and in columns. */
+function bodiesOf(timeline: Timeline, row: number, withGist: boolean): string[] {
+  const author = timeline.header.lanes[timeline.lane[row] ?? 0]?.label ?? ''
+  const logged = timeline.message.searchableAt(row)
+  const named = timeline.memberIds.toNames(logged, author)
+  const message = named === logged ? logged : named.toLowerCase()
+  const label = timeline.short.searchableAt(row) || message
+  const gist = withGist ? timeline.gist.searchableAt(row) : ''
+  const isViolation = timeline.event[row] === EVENT.check && !message.includes(label)
+  const sentence = isViolation ? `${label}: ${message}` : message
+  return [
+    message.includes(gist) ? sentence : `${sentence}: ${gist}`,
+    label.includes(gist) ? label : label + DOT + gist,
+  ]
+}
+
+/** The marks of faults and membership changes, and role chips such as "L2". */
+function findInLanes(timeline: Timeline, needle: string, found: Uint8Array): void {
+  const mark = (row: number, text: string | null): void => {
+    if (row < timeline.rows && text?.toLowerCase().includes(needle)) found[row] = 1
+  }
+  for (const { lane, fromRow, toRow, label, endLabel } of timeline.header.faults) {
+    if (!timeline.isServer(lane)) continue
+    mark(fromRow, label)
+    mark(toRow, endLabel)
+  }
+  for (const { lane, fromRow, toRow } of timeline.header.outsiders)
+    for (const row of [fromRow, toRow]) mark(row, timeline.standingChangedAt(lane, row))
+  if (!CHIP.test(needle)) return
+  const [letter, term] = [needle.charAt(0).toUpperCase(), Number(needle.slice(1))]
+  for (let row = 0; row < timeline.rows; row += 1) {
+    if (timeline.term[row] === term && roleLetter(timeline.role[row] ?? 0) === letter)
+      found[row] = 1
+  }
+}
