@@ -24,7 +24,6 @@ const sourceLoaders: Record<string, () => Promise<unknown>> = import.meta.glob(
   [
     '../../../part*/src/raft.ts',
     '../../../part*/src/service.ts',
-    '../../../part*/src/sessions.ts',
     '../../../part*/src/handover.ts',
   ],
   { query: '?raw', import: 'default' },

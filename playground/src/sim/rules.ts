@@ -60,7 +60,7 @@ const RULE_ANCHORS: Readonly<Record<RuleName, CodeAnchor | null>> = {
   commitAsLeader: { symbol: 'advanceCommitIndex', line: 'this.commitUpTo(' },
   commitAsFollower: { symbol: 'appendEntries', line: 'this.commitUpTo(' },
   apply: { symbol: 'commitUpTo', line: 'this.apply({' },
-  skipRetry: { file: 'sessions.ts', symbol: 'executeOnce', line: 'if (cached)' },
+  skipRetry: { symbol: 'commitUpTo', line: 'this.apply({' },
   saveVote: { symbol: 'saveTermAndVote', line: 'this.storage.saveTermAndVote' },
   saveLog: { symbol: 'sync', line: 'this.storage.sync()' },
   recover: { symbol: 'constructor', line: 'this.storage.load()' },
