@@ -163,7 +163,9 @@ function contentsOf(
     )
   }
   const { firstLine, lastLine } = place
-  const caption = `Edit ${link(`${file}, line ${firstLine}`, file, firstLine, lastLine)}`
+  const range =
+    firstLine === lastLine ? `line ${firstLine}` : `lines ${firstLine}–${lastLine}`
+  const caption = `Edit ${link(`${file}, ${range}`, file, firstLine, lastLine)}`
   return { code: diff, caption }
 }
 

@@ -75,13 +75,13 @@ const experiment = (file: string, diff: string) =>
   `<!-- change: ${file} -->\n${fence}diff\n${diff}\n${fence}\n`
 
 test.each([
-  ['a.ts', 'Edit [a.ts, line 6](../a.ts#L6-L7)'],
+  ['a.ts', 'Edit [a.ts, lines 6–7](../a.ts#L6-L7)'],
   ['exercises/part1/a.ts', 'Edit exercises/part1/a.ts'],
 ])('an experiment in %s gets one caption', (file, caption) => {
   const chapter = experiment(file, " type Role =\n-  | 'Follower'\n+  | 'A'\n+  | 'B'")
   const { text } = fill(chapter)
   expect(text).toBe(`${chapter}\n<sub>${caption}</sub>\n`)
-  expect(fill(text.replace('line 6', 'line 9')).text).toBe(text)
+  expect(fill(text.replace('6–7', '8–9')).text).toBe(text)
 })
 
 test.each(['-missing', '-  }'])('an experiment must match once, unlike "%s"', (diff) => {
