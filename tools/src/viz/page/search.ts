@@ -5,7 +5,7 @@
  */
 import { roleLetter, subjectParts, unknownKind } from './labels.ts'
 import { searchable } from './string-table.ts'
-import { EVENT, type Timeline } from './timeline.ts'
+import { EVENT, NONE, type Timeline } from './timeline.ts'
 
 /** What a row puts between its message and its summary of fields. */
 const SEPARATOR = /[:·]/
@@ -35,18 +35,17 @@ function findInSentences(timeline: Timeline, text: string, found: Uint8Array): v
   const hasSeparator = SEPARATOR.test(text)
   const beginning = text.split(SEPARATOR, 1)[0]?.trim()
   const hasBeginning = hasSeparator && beginning ? timeline.find(beginning) : null
-  const openings = new Map<number, Opening>()
+  const sharedLane = lanes.findIndex(({ kind, id }) => kind === 'client' && id === NONE)
+  // Indexed by everything that an opening depends on.
+  const openings: Opening[] = []
   for (let row = 0; row < timeline.rows; row += 1) {
     if (found[row] === 1) continue
-    const author =
-      (timeline.clientAt(row) + 1) * lanes.length + (timeline.lane[row] ?? 0)
+    const lane = timeline.lane[row] ?? 0
+    const author = lane === sharedLane ? lanes.length + timeline.clientAt(row) + 1 : lane
     const kind = author * events.length + (timeline.event[row] ?? 0)
     const key = 2 * kind + (timeline.rpc[row] === 0 ? 0 : 1)
-    let opening = openings.get(key)
-    if (!opening) {
-      opening = openingOf(timeline, row, needle)
-      openings.set(key, opening)
-    }
+    openings[key] ??= openingOf(timeline, row, needle)
+    const opening = openings[key]
     const maySpan =
       opening.continuations.length > 0 || (hasSeparator && hasBeginning?.[row] !== 0)
     if (opening.isMatch) found[row] = 1
