@@ -1,7 +1,8 @@
 import { fs, syncBuiltinESMExports } from './node.ts'
 
 const HOOKED_FUNCTIONS = [
-  ...(['openSync', 'closeSync', 'writeSync', 'ftruncateSync'] as const),
+  ...(['openSync', 'closeSync', 'ftruncateSync'] as const),
+  ...(['writeSync', 'writevSync', 'writeFileSync', 'appendFileSync'] as const),
   ...(['fsyncSync', 'fdatasyncSync', 'renameSync', 'rmSync'] as const),
 ]
 
