@@ -2,10 +2,12 @@
  * A snapshot can leave `log` empty, which code from earlier parts may not expect (§7).
  * Each test compares such a server with one that still has the same entries.
  */
+import { referenceOnly } from 'tools/harness'
 import { expect, test } from 'vitest'
 import { MemoryStorage } from '../src/storage.ts'
 import {
   acknowledge,
+  afterCrash,
   type Cluster,
   entriesAfter,
   entriesOf,
@@ -87,4 +89,79 @@ test('compaction does not change how a leader commits the next entry (7)', () =>
       hasCommitted: server.report().commitIndex > LAST.index,
     }
   })
+})
+
+/** Adds entries 4 to 6, of terms 4, 4 and 5. */
+function withLaterEntries(cluster: Cluster): Cluster {
+  const previous = { prevLogIndex: LAST.index, prevLogTerm: LAST.term }
+  const entries = entriesAfter(LAST.index, 4, 4, 5)
+  cluster.server.appendEntries({ ...heartbeat(5, 1), ...previous, entries })
+  expect(cluster.server.report().lastLogIndex).toBe(6)
+  return cluster
+}
+
+test('compaction does not change a follower’s conflict hint (7)', () => {
+  for (const prevLogIndex of [5, 6, 9]) {
+    expectNoDifference((cluster) => {
+      const args = { ...heartbeat(6, 1), prevLogIndex, prevLogTerm: 6 }
+      const reply = withLaterEntries(cluster).server.appendEntries(args)
+      return { conflictTerm: reply?.conflictTerm, conflictIndex: reply?.conflictIndex }
+    })
+  }
+})
+
+test('compaction does not make a leader back up into its snapshot (7)', () => {
+  const backsUpTooFar = (isCompacted: boolean) => {
+    const cluster = withLaterEntries(restartedServer(isCompacted))
+    const { server, clock, votes, appends, chunks } = cluster
+    timeOut(server, clock)
+    votes[0]?.reply({ term: 6, voteGranted: true })
+    clock.advance(0)
+    expect(appends).not.toEqual([])
+    // The followers' entries 4 to 6 are all of term 4.
+    for (const { reply } of appends.splice(0))
+      reply({ term: 6, success: false, conflictTerm: 4, conflictIndex: 4 })
+    clock.advance(HEARTBEAT_MS)
+    return (
+      chunks.length > 0 || appends.some(({ args }) => args.prevLogIndex < LAST.index)
+    )
+  }
+  // A design may always go further back than the hint says.
+  referenceOnly(() => expect(backsUpTooFar(false)).toBe(false))
+  if (backsUpTooFar(false)) return
+  expect(backsUpTooFar(true), 'once a snapshot has emptied the log').toBe(false)
+})
+
+test('compaction does not change how a follower replaces conflicting entries (7)', () => {
+  expectNoDifference((cluster) => {
+    const { server, storage } = withLaterEntries(cluster)
+    const entries = entriesAfter(4, 6)
+    server.appendEntries({
+      ...heartbeat(6, 1),
+      prevLogIndex: 4,
+      prevLogTerm: 4,
+      entries,
+    })
+    const { lastLogIndex } = server.report()
+    return {
+      lastLogIndex,
+      inMemory: server.log.slice(-2),
+      onDisk: afterCrash(storage).log.slice(-2),
+    }
+  })
+})
+
+test('a request that starts inside the snapshot deletes no entries (7)', () => {
+  const log = entriesOf(1, 2, 2, 4, 4, 5, 5)
+  for (const prevLogIndex of [0, 1, 2]) {
+    for (const lastIndex of [2, 4, 7]) {
+      const { server } = withLaterEntries(restartedServer(true))
+      const previous = { prevLogIndex, prevLogTerm: log[prevLogIndex - 1]?.term ?? 0 }
+      const entries = log.slice(prevLogIndex, lastIndex)
+      // Rejecting it is safe too.
+      const reply = server.appendEntries({ ...heartbeat(5, 1), ...previous, entries })
+      const end = reply?.success ? Math.max(6, lastIndex) : 6
+      expect(server.log).toEqual(log.slice(LAST.index, end))
+    }
+  }
 })

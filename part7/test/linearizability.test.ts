@@ -482,7 +482,7 @@ scenario('an isolated client gets an unknown outcome and recovers', 3, async (h)
   expect(outcome).toBeInstanceOf(UnknownOutcome)
   h.mendClient(client)
   // The append may or may not have happened; only a read can tell.
-  expect(['1', '12']).toContain((await client.get('x'))?.value)
+  expect((await client.get('x'))?.value).to.be.oneOf(['1', '12'])
 })
 
 /** Crashes the leader, and restarts it once another server has taken over. */

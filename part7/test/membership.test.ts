@@ -365,7 +365,7 @@ scenario('a server unaware of its removal is not disruptive (4.2.3)', 3, async (
     'Leader',
   )
   await h.restartPeer(id)
-  expect([id, remaining]).toContain((await h.checkSingleLeader()).id)
+  expect((await h.checkSingleLeader()).id).to.be.oneOf([id, remaining])
 })
 
 scenario('a server that can receive but not send is removed', 3, async (h) => {

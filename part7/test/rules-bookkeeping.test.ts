@@ -5,14 +5,12 @@ import {
   entry,
   HEARTBEAT_MS,
   heartbeat,
-  leaderOf,
   MAX_TIMEOUT_MS,
   member,
   oneServerOf,
   requestChange,
   requestTransfer,
   TIMEOUT_MS,
-  takeRequestsTo,
 } from './support/membership-setup.ts'
 
 type Cluster = ReturnType<typeof oneServerOf>
@@ -68,24 +66,3 @@ describe("a leader records a member's first start", () => {
     expect(unstartedIn(cluster)).toEqual([])
   })
 })
-
-test.each(['before', 'during'])(
-  "an abandoned learner's reply is ignored %s the next attempt to add its ID",
-  (when) => {
-    const leader = leaderOf([0])
-    const { appends, advance, membersNow, server } = leader
-    const outcomes = requestChange(leader, { add: member(1) })
-    advance(11 * MAX_TIMEOUT_MS)
-    expect(outcomes).toMatchObject([{ outcome: 'not done' }])
-    const late = takeRequestsTo(appends, [1]).at(-1)
-    expect(late?.args.prevLogIndex).toBe(1)
-
-    if (when === 'before') late?.reply({ term: 1, success: true })
-    requestChange(leader, { add: { id: 1, address: 'another-machine' } })
-    if (when === 'during') late?.reply({ term: 1, success: true })
-    expect(server.matchIndex.has(1)).toBe(false)
-    expect(membersNow()).toEqual([0])
-    advance(HEARTBEAT_MS, 1)
-    expect(membersNow()).toEqual([0, 1])
-  },
-)

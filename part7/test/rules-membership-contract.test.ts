@@ -21,7 +21,11 @@ import {
   takeRequestsTo,
   vote,
 } from './support/membership-setup.ts'
-import { predatesPromotionGuard } from './support/old-exercises.ts'
+import {
+  predatesDisconnectedAt,
+  predatesPromotionGuard,
+} from './support/old-exercises.ts'
+import { snapshotChunk } from './support/rules-setup.ts'
 
 type Fixture = ReturnType<typeof oneServerOf>
 
@@ -359,3 +363,100 @@ test('TimeoutNow is ignored if it is stale, or by a non-member or stopped server
   removed.server.timeoutNow({ term: 1 })
   expect(removed.server.report()).toMatchObject({ role: 'Follower', term: 1 })
 })
+
+// What this part changes in the methods of earlier exercises.
+
+test.each<[string, (follower: Fixture) => void]>([
+  ['granting a vote', ({ server }) => server.requestVote(upToDate(1))],
+  ['seeing a higher term', ({ server }) => server.requestVote(vote(2, 2))],
+  ['stopping', ({ server }) => server.stop()],
+])('%s ends a pre-vote (9.6)', (_, interrupt) => {
+  const follower = followerOf()
+  const { server, clock, preVotes, grantVotes } = follower
+  clock.advance(MAX_TIMEOUT_MS)
+  expect(preVotes).not.toEqual([])
+  interrupt(follower)
+  const before = server.report()
+  grantVotes(1)
+  expect(server.report()).toEqual(before)
+})
+
+test('a late pre-vote is no vote, and a candidate wins only once (9.6)', () => {
+  const { server, clock, preVotes, grantVotes } = followerOf()
+  clock.advance(MAX_TIMEOUT_MS)
+  for (const { reply } of preVotes) reply({ term: 1, voteGranted: true })
+  expect(server.report()).toMatchObject({ role: 'Candidate', term: 2 })
+  grantVotes(1, 2)
+  expect(server.report()).toMatchObject({ role: 'Leader', term: 2, lastLogIndex: 2 })
+})
+
+test('a leader without a quorum steps down, falls silent and names no leader (6.2)', () => {
+  const { server, advance, appends } = settledLeader()
+  for (let ms = 0; ms < MAX_WAIT_MS && server.report().isLeader; ms += HEARTBEAT_MS)
+    advance(HEARTBEAT_MS)
+  expect(server.report()).toMatchObject({ role: 'Follower', term: 2, leaderId: null })
+  appends.length = 0
+  advance(SETTLE_MS)
+  expect(appends).toEqual([])
+})
+
+test('a leader that removes itself counts toward no commit or read (4.2.2)', () => {
+  const leader = settledLeader()
+  const { server, advance } = leader
+  const outcomes = requestChange(leader, { remove: 0 })
+  const reads: number[] = []
+  server.readIndex((index) => reads.push(index))
+  advance(SETTLE_MS, 1)
+  expect(server.report()).toMatchObject({ role: 'Leader', commitIndex: 2 })
+  expect(reads).toEqual([])
+  advance(SETTLE_MS, 1, 2)
+  expect(server.report()).toMatchObject({ role: 'Follower', commitIndex: 3 })
+  expect(statusOf(outcomes)).toBe('done')
+})
+
+test('a removed server counts toward no commit or read (4.1)', () => {
+  const leader = settledLeader()
+  const { server, advance } = leader
+  requestChange(leader, { remove: 2 })
+  const reads: number[] = []
+  server.readIndex((index) => reads.push(index))
+  advance(SETTLE_MS, 2)
+  expect(server.report()).toMatchObject({ lastLogIndex: 3, commitIndex: 2 })
+  expect(reads).toEqual([])
+})
+
+test('a leader accepts no commands during a transfer (3.10)', () => {
+  const leader = settledLeader()
+  requestTransfer(leader, 1)
+  expect(leader.server.submit('x')).toBeNull()
+})
+
+test('an installed snapshot’s configuration decides who is asked for votes (4.1)', () => {
+  const { server, clock, sentTo } = followerOf()
+  const placed = { index: 8, configuration: configurationOf([0, 1, 3], [2]) }
+  server.installSnapshot(snapshotChunk(9, { placed }))
+  clock.advance(MAX_TIMEOUT_MS)
+  expect(sentTo()).toEqual([1, 3])
+})
+
+test.each(['before', 'during'])(
+  "an abandoned learner's reply is ignored %s the next attempt to add its ID",
+  (when) => {
+    const leader = settledLeader([0])
+    const { appends, advance, membersNow, server } = leader
+    if (predatesDisconnectedAt(server)) return
+    const outcomes = requestChange(leader, { add: member(1) })
+    advance(MAX_WAIT_MS + MAX_TIMEOUT_MS)
+    expect(outcomes).toMatchObject([{ outcome: 'not done' }])
+    const late = takeRequestsTo(appends, [1]).at(-1)
+    expect(late?.args.prevLogIndex).toBe(2)
+
+    if (when === 'before') late?.reply({ term: 2, success: true })
+    requestChange(leader, { add: { id: 1, address: 'another-machine' } })
+    if (when === 'during') late?.reply({ term: 2, success: true })
+    expect(server.matchIndex.get(1) ?? 0).toBe(0)
+    expect(membersNow()).toEqual([0])
+    advance(SETTLE_MS, 1)
+    expect(membersNow().toSorted()).toEqual([0, 1])
+  },
+)

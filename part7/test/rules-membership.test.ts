@@ -102,6 +102,7 @@ test('a snapshot has the configuration as of its last entry (4.4)', () => {
     leaderCommit: 2,
   }
   server.appendEntries(commitArgs)
+  clock.advance(0)
   server.takeSnapshot()
   clock.advance(HEARTBEAT_MS)
   const placed = { index: 1, configuration: configurationOf([0, 1, 2]) }

@@ -5,7 +5,6 @@
  */
 import { referenceOnly } from 'tools/harness'
 import { expect, test, vi } from 'vitest'
-import type { InstallSnapshotArgs } from '../src/messages.ts'
 import { lengthOf } from '../src/snapshots.ts'
 import { MemoryStorage, StorageError } from '../src/storage.ts'
 import {
@@ -13,6 +12,7 @@ import {
   acknowledge,
   afterCrash,
   type Cluster,
+  snapshotChunk as chunk,
   entriesAfter,
   entriesOf,
   HEARTBEAT_MS,
@@ -22,7 +22,6 @@ import {
   startServer,
   timeOut,
 } from './support/rules-setup.ts'
-import { createMembers } from './support/single-server.ts'
 
 /** Long enough to write a snapshot of a few chunks. */
 const SNAPSHOT_MS = 20
@@ -41,22 +40,6 @@ function startFollower(entries = entriesOf(1, 1, 1, 1), leaderCommit = 2) {
   follower.clock.advance(0)
   return { ...follower, restored }
 }
-
-/** By default, the whole snapshot. */
-const chunk = (
-  lastIncludedIndex: number,
-  overrides: Partial<InstallSnapshotArgs> = {},
-): InstallSnapshotArgs => ({
-  term: 2,
-  leaderId: 1,
-  lastIncludedIndex,
-  lastIncludedTerm: 1,
-  placed: { index: 1, configuration: { members: createMembers(3), removed: [] } },
-  offset: 0,
-  data: 'a\n',
-  done: true,
-  ...overrides,
-})
 
 function finishSnapshot({ server, clock }: Cluster): void {
   server.takeSnapshot()
@@ -194,6 +177,62 @@ test('nothing is installed from a stale leader, or on a stopped server', () => {
   server.stop()
   expect(server.installSnapshot(chunk(9))).toBeNull()
   expect(server.report().snapshotIndex).toBe(0)
+})
+
+test('a follower replies installed only if it has everything in the snapshot', () => {
+  for (const [request, args] of Object.entries({
+    'a chunk that is not the last': chunk(9, { offset: 2, done: false }),
+    'a last chunk that leaves a gap': chunk(9, { offset: 4 }),
+    'only the last chunk of an older snapshot': chunk(8, { offset: 2 }),
+    'only the last chunk of a newer snapshot': chunk(10, { offset: 2 }),
+    'only the last chunk from a new leader': chunk(9, {
+      term: 3,
+      leaderId: 2,
+      offset: 2,
+    }),
+    'part of a snapshot that conflicts with the log': chunk(3, {
+      lastIncludedTerm: 2,
+      done: false,
+    }),
+  })) {
+    const { server } = startFollower()
+    server.installSnapshot(chunk(9, { done: false }))
+    expect(server.installSnapshot(args)?.installed, `after ${request}`).toBe(false)
+    expect(server.commitIndex, `after ${request}`).toBe(2)
+  }
+})
+
+test('a new term releases a partly received snapshot', () => {
+  const { server } = startFollower()
+  server.installSnapshot(chunk(9, { done: false }))
+  expect(server.snapshots.isArriving).toBe(true)
+  server.appendEntries(heartbeat(3, 2))
+  expect(server.snapshots.isArriving).toBe(false)
+})
+
+test('a deposed leader releases the snapshot that it was sending', () => {
+  const cluster = startFollower()
+  const { server } = cluster
+  leadEmptyFollowers(cluster)
+  expect(server.snapshots.isSending).toBe(true)
+  server.appendEntries(heartbeat(4, 2))
+  expect(server.snapshots.isSending).toBe(false)
+})
+
+test('an unreadable chunk does not stop the server', () => {
+  const add = vi.fn(() => {
+    throw new SyntaxError('an unknown record')
+  })
+  const { server } = startServer(3, new MemoryStorage(), {
+    stateMachine: { snapshot: () => [].values(), restore: () => ({ add, end() {} }) },
+  })
+  try {
+    server.installSnapshot(chunk(9))
+  } catch {
+    // Throwing is one way to reject it.
+  }
+  expect(add).toHaveBeenCalled()
+  expect(server.report()).toMatchObject({ role: 'Follower', snapshotIndex: 0 })
 })
 
 test('a snapshot of committed entries is acknowledged but not installed', () => {

@@ -580,3 +580,11 @@ function snapshotChunks({ service }: ScriptedLeader): string[] {
   }
   return chunks
 }
+
+test('a leader that is transferring leadership redirects nobody to itself', () => {
+  const leader = new ScriptedLeader()
+  leader.submit = () => null
+  leader.send(PUT)
+  expect(leader.responses).toMatchObject([{ outcome: 'not done' }])
+  expect(leader.responses[0]).not.toMatchObject({ leaderId: 0 })
+})

@@ -215,7 +215,7 @@ test(
       seeded(150),
     )
     const followerRead = await request(`http://${address}/kv/keep?consistency=follower`)
-    expect([200, 503]).toContain(followerRead.statusCode)
+    expect(followerRead.statusCode).to.be.oneOf([200, 503])
     for (const id of cluster.ids) {
       const { body } = await request(
         `http://${cluster.address(id)}/kv/keep?consistency=stale`,

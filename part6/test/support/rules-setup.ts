@@ -125,6 +125,21 @@ export const heartbeat = (term: number, leaderId: number): AppendEntriesArgs => 
   leaderCommit: 0,
 })
 
+/** By default, the whole snapshot. */
+export const snapshotChunk = (
+  lastIncludedIndex: number,
+  overrides: Partial<InstallSnapshotArgs> = {},
+): InstallSnapshotArgs => ({
+  term: 2,
+  leaderId: 1,
+  lastIncludedIndex,
+  lastIncludedTerm: 1,
+  offset: 0,
+  data: 'a\n',
+  done: true,
+  ...overrides,
+})
+
 /** One entry per given term, each with a command that names its index and term. */
 export const entriesOf = (...terms: number[]): LogEntry[] => entriesAfter(0, ...terms)
 

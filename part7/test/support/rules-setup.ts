@@ -90,7 +90,11 @@ export function startServer(
     storage,
     stateMachine: noOpStateMachine,
     ...options,
-    timing: { ...TIMING, ...options.timing },
+    timing: {
+      ...TIMING,
+      // So narrow that it doesn't matter how random numbers map to timeouts.
+      ...(options.timing ?? { electionTimeout: [TIMEOUT_MS, TIMEOUT_MS + 1] }),
+    },
     apply: (entry) => {
       applied.push(entry)
       for (const listener of onApply) listener(entry)
@@ -132,6 +136,22 @@ export const heartbeat = (term: number, leaderId: number): AppendEntriesArgs => 
   prevLogTerm: 0,
   entries: [],
   leaderCommit: 0,
+})
+
+/** By default, the whole snapshot. */
+export const snapshotChunk = (
+  lastIncludedIndex: number,
+  overrides: Partial<InstallSnapshotArgs> = {},
+): InstallSnapshotArgs => ({
+  term: 2,
+  leaderId: 1,
+  lastIncludedIndex,
+  lastIncludedTerm: 1,
+  placed: { index: 1, configuration: { members: createMembers(3), removed: [] } },
+  offset: 0,
+  data: 'a\n',
+  done: true,
+  ...overrides,
 })
 
 /** One entry per given term, each with a command that names its index and term. */

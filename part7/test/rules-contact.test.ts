@@ -1,0 +1,111 @@
+/** Any request from the current leader counts as contact, even a rejected one (§5.2). */
+import { expect, test } from 'vitest'
+import type { ConsensusModule } from '../src/raft.ts'
+import { oneServerOf } from './support/membership-setup.ts'
+import {
+  ALMOST_TIMEOUT_MS,
+  entriesOf,
+  heartbeat,
+  POLL_MS,
+  snapshotChunk,
+  startLeader,
+  startServer,
+  TICK_MS,
+  TIMEOUT_MS,
+  timeOut,
+  vote,
+} from './support/rules-setup.ts'
+
+/** Delivers a request from server 1. */
+type Send = (server: ConsensusModule, term: number) => void
+
+const append =
+  (fields: object): Send =>
+  (server, term) =>
+    server.appendEntries({ ...heartbeat(term, 1), ...fields })
+
+const chunk =
+  (fields: object): Send =>
+  (server, term) =>
+    server.installSnapshot(snapshotChunk(9, { term, ...fields }))
+
+const REQUESTS: Record<string, Record<string, Send>> = {
+  AppendEntries: {
+    'a heartbeat': append({}),
+    'a request with entries': append({ entries: entriesOf(1) }),
+    'a failed consistency check': append({ prevLogIndex: 9, prevLogTerm: 1 }),
+  },
+  InstallSnapshot: {
+    'a first chunk': chunk({ done: false }),
+    'an empty chunk': chunk({ data: '', done: false }),
+    'a chunk at the wrong offset': chunk({ offset: 4 }),
+    'a whole snapshot, new or already installed': chunk({}),
+  },
+}
+
+function testEachRequest(name: string, check: (send: Send, label: string) => void) {
+  test.each(Object.entries(REQUESTS))(name, (_, requests) => {
+    for (const [request, send] of Object.entries(requests))
+      check(send, `after ${request}`)
+  })
+}
+
+testEachRequest('%s from the leader makes a candidate concede (5.2)', (send, label) => {
+  const { server, clock } = startServer(3)
+  for (const term of [1, 2]) {
+    timeOut(server, clock)
+    expect(server.report()).toMatchObject({ role: 'Candidate', term })
+    send(server, term)
+    expect(server.report(), label).toMatchObject({ role: 'Follower', term, leaderId: 1 })
+    expect(server.votedFor, label).toBe(0)
+  }
+})
+
+testEachRequest('%s delays an election, unless it is stale (5.2)', (send, label) => {
+  const { server, clock } = startServer(3)
+  for (let i = 0; i < 3; i += 1) {
+    send(server, 2)
+    clock.advance(ALMOST_TIMEOUT_MS)
+    expect(server.report(), label).toMatchObject({ role: 'Follower', term: 2 })
+  }
+  send(server, 1)
+  clock.advance(TICK_MS + POLL_MS)
+  expect(server.report().role, `${label}, from an earlier term`).toBe('Candidate')
+})
+
+testEachRequest(
+  '%s from the leader makes a follower ignore candidates (4.2.3)',
+  (send, label) => {
+    const { server, clock } = startServer(3)
+    for (let i = 0; i < 3; i += 1) {
+      send(server, 1)
+      clock.advance(ALMOST_TIMEOUT_MS)
+      const reply = server.requestVote({
+        ...vote(2, 2),
+        lastLogIndex: 9,
+        lastLogTerm: 1,
+      })
+      expect(reply?.voteGranted ?? false, label).toBe(false)
+    }
+  },
+)
+
+testEachRequest('%s from the leader cancels a pre-vote (9.6)', (send, label) => {
+  const { server, clock, preVotes, grantVotes } = oneServerOf([0, 1, 2], {
+    random: () => 0.5,
+  })
+  send(server, 1)
+  clock.advance(2 * TIMEOUT_MS)
+  expect(preVotes).not.toEqual([])
+  send(server, 1)
+  grantVotes(2)
+  expect(server.report(), label).toMatchObject({ role: 'Follower', term: 1 })
+})
+
+testEachRequest('%s from the new leader completes a transfer (3.10)', (send, label) => {
+  const { server } = startLeader(3)
+  const outcomes: string[] = []
+  server.changes.handOver(1, ({ outcome }) => outcomes.push(outcome))
+  send(server, 2)
+  expect(outcomes, label).toEqual(['done'])
+})
