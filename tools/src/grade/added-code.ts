@@ -27,6 +27,8 @@ export interface AddedCode {
   readonly helpers: readonly string[]
   /** The student's versions of our methods that those helpers call, and our method doesn't. */
   readonly callees: readonly string[]
+  /** The other methods that use the same added fields, directly or through helpers. */
+  readonly sharers: readonly string[]
   /** Whether the method or those helpers use an added field. */
   readonly hasFields: boolean
 }
@@ -76,7 +78,17 @@ export function addedCodeUsedBy(
             name === code.name && fingerprintOf(text) === fingerprintOf(code.text),
         ),
     )
+  const shared = new Set(usedAdditions.filter(isField))
+  for (const code of shared) {
+    if (!added.includes(code)) continue
+    for (const user of studentCode)
+      if (isFunction(user) && uses(user, code)) shared.add(user)
+  }
+  const sharers = [...shared]
+    .filter((code) => !added.includes(code))
+    .map(({ name }) => memberName(name))
   return {
+    sharers: sharers.filter((name) => name !== 'constructor'),
     callees: callees.map(({ name }) => memberName(name)),
     helpers: names.filter((name) => name !== 'constructor'),
     hasFields: usedAdditions.some(isField),

@@ -17,7 +17,7 @@ import { linkPackages } from '../parts/packages.ts'
 import { resolveExercise, resolveMarkedPart } from './exercise.ts'
 import { type Grade, type GradeOptions, grade } from './grade.ts'
 import { printNextSteps } from './next-steps.ts'
-import { formatJUnit, printCounterexample, printGrade } from './report.ts'
+import { formatJUnit, printCounterexample, printGrade, printSteps } from './report.ts'
 import { explainScoreDrop } from './score-drop.ts'
 import { SubmissionRunner } from './submission-runner.ts'
 
@@ -152,6 +152,7 @@ async function gradeWithProgress(
   onGrade: (graded: Grade) => void,
 ): Promise<Grade> {
   let [task, schedules] = ['loading', 0]
+  let hasPrintedSteps = false
   const progress = await showProgress(null, () =>
     schedules > 0 ? `${task}: ${schedules} fault schedules tried` : `${task} …`,
   )
@@ -165,7 +166,14 @@ async function gradeWithProgress(
     onSearchProgress: (count) => {
       schedules += count
     },
+    onBlame: (steps) => {
+      if (steps) printSteps(steps)
+      hasPrintedSteps = steps !== null
+      task = `${steps ? '' : 'a test failed; '}looking for the method at fault`
+      schedules = 0
+    },
     onGrade: (graded) => {
+      if (!hasPrintedSteps) printSteps(graded.steps)
       onGrade(graded)
       const { mistake: suspect, kind } = graded.failure ?? {}
       if (suspect && !kind) printError('\nsearching for a counterexample …')

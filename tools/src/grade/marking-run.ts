@@ -127,7 +127,7 @@ export class MarkingRun implements Results {
   private async load(): Promise<boolean> {
     const { plan, context } = this
     const { part, exercise: name, folder } = context
-    const sources = { part, name, folder, files: plan.files }
+    const sources = { part, name, folder, files: plan.files, pickFrom: plan.pickFrom }
     const reply = await this.send({ kind: 'load', sources })
     if (reply.kind === 'loaded')
       this.stages = plan.stages.map((stage) => testsForStage(plan, stage, reply.names))

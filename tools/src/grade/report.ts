@@ -19,13 +19,7 @@ const PERCENT_NOTE = 'The percentage is your progress through the stages, not a 
 /** The rows that may follow a report: the watcher's last lines, or the shell's prompt. */
 const TRAILING_ROWS = 5
 
-/**
- * Prints the result of each stage, the first failure and the score.
- *
- * @returns a function that repeats the hint if it has since scrolled off the screen.
- */
-export function printGrade(grade: Grade): () => void {
-  const { exercise, steps, percent, failure, diagnoses = [] } = grade
+export function printSteps(steps: readonly GradeStep[]): void {
   const width = Math.max(...steps.map(({ title }) => title.length))
   for (const [i, { title, state, extent, unchecked }] of steps.entries()) {
     const stepNumber = `${i + 1}`.padStart(2)
@@ -38,6 +32,15 @@ export function printGrade(grade: Grade): () => void {
       printLine(colorize('yellow', `          not checked yet: ${unchecked.join(', ')}`))
   }
   if (steps.some(({ unchecked }) => unchecked)) printLine(`\n${UNCHECKED_NOTE}`)
+}
+
+/**
+ * Prints the first failure and the score.
+ *
+ * @returns a function that repeats the hint if it has since scrolled off the screen.
+ */
+export function printGrade(grade: Grade): () => void {
+  const { exercise, percent, failure, diagnoses = [] } = grade
   const scrollsAway = markScreen()
   for (const paragraph of diagnoses) printLine(`\n${paragraph}`)
   if (failure) printFailure(failure)

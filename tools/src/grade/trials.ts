@@ -53,7 +53,7 @@ export class Trials {
   /** The same code with other test files, in a process of its own. */
   withFiles(files: string[]): Trials {
     const runner = new SubmissionRunner(this.cpuLimitS)
-    return new Trials(this.location, { ...this.plan, files }, runner)
+    return new Trials(this.location, { ...this.plan, files, pickFrom: [] }, runner)
   }
 
   /** The student's files, using the solution for stubs and the `given` methods. */
@@ -63,7 +63,8 @@ export class Trials {
 
   async load(): Promise<Reply<'loaded' | 'unloadable'>> {
     const { part, exercise: name, folder } = this.location
-    const sources = { part, name, folder, files: this.plan.files }
+    const { files, pickFrom } = this.plan
+    const sources = { part, name, folder, files, pickFrom }
     this.runner ??= new SubmissionRunner(this.cpuLimitS)
     this.loadReply ??= (await this.runner.send({
       kind: 'load',

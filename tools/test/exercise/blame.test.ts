@@ -3,7 +3,7 @@
 
 import { readFileSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { ROOT } from '../../src/cli/root.ts'
 import { stubOutBodies } from '../../src/exercise/bodies.ts'
 import { readPlan } from '../../src/exercise/plan.ts'
@@ -21,16 +21,19 @@ function solutionWith(part: string, ...edits: [from: string, to: string][]): str
   return folder
 }
 
-function gradeFolder(folder: string, counterexampleSeeds = 0, cpuLimitS?: number) {
+async function gradeFolder(folder: string, counterexampleSeeds = 0, cpuLimitS?: number) {
   const location = { root: ROOT, folder, outDir: join(folder, 'out') }
   const seeds = { seeds: 5, scenarioSeeds: 1, counterexampleSeeds }
   const runner = new SubmissionRunner(cpuLimitS)
-  return grade({
+  const onBlame = vi.fn()
+  const graded = await grade({
     ...location,
     ...seeds,
     name: `exercises/${basename(folder)}`,
     runner,
+    onBlame,
   })
+  return { ...graded, stepsBeforeBlame: onBlame.mock.lastCall?.[0] }
 }
 
 const HALF_MAJORITY: [string, string] = [
@@ -176,7 +179,8 @@ test('a test that doesn’t finish is traced to its method', {
     [methodHeader, `${methodHeader}\n${HANGING_REGEX}`],
     [quote('part1', 'this.peers.length + 1'), '1 + this.peers.length'],
   )
-  const { failure } = await gradeFolder(folder, 0, 4)
+  const { failure, steps, stepsBeforeBlame } = await gradeFolder(folder, 0, 4)
+  expect(stepsBeforeBlame).toEqual(steps)
   expect(failure?.why).toMatch(/did not finish within 4 s/)
   expect(failure?.mistake).toMatch(/, becomeLeader$/)
 })

@@ -17,7 +17,7 @@ import {
   parseSymbol,
   partsWithExercise,
   readPlan,
-  reasonsToUpdate,
+  updatesFor,
 } from '../../src/exercise/plan.ts'
 import { patchBlock } from '../../src/exercise/solution-patcher.ts'
 import { typeErrorsIn } from '../../src/exercise/type-errors.ts'
@@ -51,7 +51,7 @@ test('solved exercises type-check after their updates, and each update says why'
     const updates = pendingUpdates(folder)
     for (const { file, name } of updates) {
       const body = bodyTexts(readText(join(folder, file)), file).get(name)
-      const [why] = reasonsToUpdate(readPlan(ROOT, part), name)
+      const why = updatesFor(readPlan(ROOT, part), name)[0]?.why
       expect(why, `${part} has no reason for ${name}`).toBeDefined()
       expect(body?.replaceAll(/\n *\/\//g, ''), `${part} ${name}`).toContain(why)
     }

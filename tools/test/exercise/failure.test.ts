@@ -30,6 +30,12 @@ describe('a failure report', () => {
 
   const diffOf = (...lines: string[]) =>
     ['- Expected', '+ Received', '', ...lines].join('\n')
+  test('keeps an assertion’s label beside its diff', async () => {
+    const error = { message: 'a Leader: expected 1 to be 2', diff: diffOf('- 2', '+ 1') }
+    const { why } = await explainTestFailure(failedTest(error), null, context)
+    expect(why).toBe('“x” failed: a Leader: expected 2, but got 1')
+  })
+
   test.each([
     [
       diffOf('  [', '-   "a",', '    "b",', '+   "b",', '  ]'),

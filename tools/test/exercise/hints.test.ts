@@ -96,12 +96,12 @@ test('a requirement leads to its own section, whichever method has the code', ()
   expect(hint?.read?.chapter).toBe('The election restriction')
 })
 
-test('every rule test that parts 1 to 3 grade has a requirement', {
+test('every graded rule test has a requirement', {
   tags: 'slow',
 }, () => {
-  for (const part of ['part1', 'part2', 'part3']) {
+  for (const part of partsWithExercise(ROOT)) {
     const names = readPlan(ROOT, part)
-      .files.filter((file) => file.startsWith('test/rules'))
+      .files.filter((file) => /^test\/(rules|service)/.test(file))
       .flatMap(
         (file) =>
           readFileSync(join(ROOT, part, file), 'utf8').match(/(?<=^test\(')[^']+/gm) ??
@@ -133,19 +133,50 @@ test('a method that only the suspect’s helper calls is listed, if it was edite
   expect(related()).toEqual(['win', 'sendHeartbeats'])
 })
 
+test('the methods that share an added field with the suspect are listed', () => {
+  const folder = copySolution('part1')
+  const edit = (from: string, to: string) =>
+    replaceInFile(folder, 'src/raft.ts', from, to)
+  edit(
+    quote('part1', 'private electionTimer: unknown'),
+    '$&\nprivate wins = 0\nnoteWin() { this.wins += 1 }',
+  )
+  edit(quote('part1', 'this.leaderId = this.id'), '$&\nthis.noteWin()')
+  edit(quote('part1', 'this.peers.length + 1'), '$& + this.wins')
+  const location = { root: ROOT, part: 'part1', exercise: 'part1', folder }
+  const suspects = ['src/raft.ts#ConsensusModule.majority']
+  expect(findHint(location, suspects, { name: '', error: undefined })?.related).toEqual([
+    'noteWin',
+    'becomeLeader',
+  ])
+})
+
+test('an earlier part’s known bug does not explain a later part’s test', {
+  tags: 'slow',
+}, () => {
+  const name = 'an election needs more than half of the current members (4.1)'
+  const error = { name: 'AssertionError', message: 'expected false to be true' }
+  expect(hintFor('part7', ['majority'], name, { error })).toMatchObject({
+    description: null,
+    read: { part: 'part7' },
+  })
+})
+
 const ON_CHANGE = 'src/service.ts#KeyValueService.onChange'
 const CHANGE = 'src/changes.ts#Changes.change'
 const TRACK_DEPARTING = 'src/changes.ts#Changes.trackDeparting'
 
 test.each([
   ['part5', ON_CHANGE, 'session time adds up', 'part5: Session expiry'],
-  ['part5', ON_CHANGE, 'a read is not done at the deadline', 'part5: ReadIndex'],
-  ['part5', ON_CHANGE, 'pending writes are unknown', 'part4: The three outcomes'],
+  ['part5', ON_CHANGE, 'an unconfirmed read is not done', 'part5: Serving a read'],
+  ['part5', ON_CHANGE, 'pending writes as unknown', 'part4: The three outcomes'],
   ['part5', 'becomeLeader', 'a lease serves reads', 'part5: Leader leases'],
   ['part7', CHANGE, 'a removed server stays quiet', 'part7: Removing a server'],
   ['part7', CHANGE, 'a cluster grows', 'part7: One server at a time'],
-  // This method has one topic, whichever test it fails.
-  ['part7', TRACK_DEPARTING, 'a new server catches up', 'part7: Removing a server'],
+  ['part7', 'requestVote', 'leadership is transferred', 'part7: Leadership transfer'],
+  // These symptoms name no requirement of this part, so the method decides.
+  ['part7', TRACK_DEPARTING, 'Catching Up', 'part7: Removing a server'],
+  ['part6', 'sendMore', 'Equal States', 'part6: InstallSnapshot'],
 ])('%s, %s: the section to review for “%s”', (part, method, name, section) => {
   const read = hintFor(part, [method], name)?.read
   expect(`${read?.part}: ${read?.chapter}`).toBe(section)
@@ -155,13 +186,19 @@ test.each(partsWithExercise(ROOT))(
   '%s has every section that its hints name',
   (part) => {
     const text = readFileSync(join(ROOT, `docs/${part}.md`), 'utf8')
-    const { stages, mistakes = [], requirements = [] } = readPlan(ROOT, part)
+    const {
+      stages,
+      mistakes = [],
+      requirements = [],
+      updates = [],
+    } = readPlan(ROOT, part)
     const missing = stages
       .flatMap(({ write, topics = [] }) => [
         ...write,
         ...topics,
         ...mistakes,
         ...requirements,
+        ...updates.flatMap(({ read }) => read ?? []),
       ])
       .filter(({ chapter }) => chapter && !text.includes(`# ${chapter}\n`))
     expect(missing).toEqual([])
