@@ -1,4 +1,5 @@
 /** Messages that must change nothing, tried in every role (§5.1). */
+import { referenceOnly } from 'tools/harness'
 import { expect, test } from 'vitest'
 import {
   type Cluster,
@@ -30,7 +31,9 @@ function serversInTerm3(): Cluster[] {
     expect(cluster.appends).not.toEqual([])
     cluster.server.appendEntries(heartbeat(2, 1))
     enter(cluster)
-    expect(cluster.server.report()).toMatchObject({ role, term: 3 })
+    expect(cluster.server.report().term).toBe(3)
+    // In an exercise, the election tests explain a wrong role better than these could.
+    referenceOnly(() => expect(cluster.server.report().role).toBe(role))
     return cluster
   })
 }
