@@ -2,7 +2,7 @@ import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { createTempDir } from '../cli/cleanup.ts'
 import { STUB_PREFIX } from '../diagnose/stub.ts'
-import { CancelledError, type PartTests, type TestFailure } from './tests.ts'
+import { CancelledError, isRunaway, type PartTests, type TestFailure } from './tests.ts'
 
 /** CPU time, so that a busy machine reaches the same result. */
 const CPU_LIMIT_MS = 20_000
@@ -59,9 +59,18 @@ export class TrialRunner {
 
   /** With the code as it is. */
   async failingRuleTests(): Promise<TestFailure[]> {
-    this.ruleFailures ??= (
-      await this.run(this.tests.ruleTests, new Map(), RULE_SETTINGS)
-    ).failures.filter(({ errors }) => !errors[0]?.message.startsWith(STUB_PREFIX))
+    if (this.ruleFailures) return this.ruleFailures
+    // The election tests go first, or a table's rows could use up the allowed runaways.
+    const basic = this.tests.namesIn(/\/test\/rules\.test\.ts$/)
+    const others = this.tests.ruleTests.filter((name) => !basic.includes(name))
+    const failures: TestFailure[] = []
+    for (const names of [basic, others].filter(({ length }) => length > 0)) {
+      failures.push(...(await this.run(names, new Map(), RULE_SETTINGS)).failures)
+      if (failures.some(isRunaway)) break
+    }
+    this.ruleFailures = failures.filter(
+      ({ errors }) => !errors[0]?.message.startsWith(STUB_PREFIX),
+    )
     return this.ruleFailures
   }
 
