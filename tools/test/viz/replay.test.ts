@@ -48,7 +48,10 @@ async function expectReplays(pages: readonly Page[]): Promise<Page[]> {
   const replayed: Page[] = []
   for (const { file, replay, events } of pages) {
     rmSync(file)
-    const rerun = (await pagesFrom(replay)).slice(0, 1)
+    // The gallery shows a bug's shortest run before the seed that was asked for.
+    const written = await pagesFrom(replay)
+    const same = written.filter((page) => page.file === file)
+    const rerun = [...same, ...written].slice(0, 1)
     expect(rerun[0]?.events, replay).toEqual(events)
     replayed.push(...rerun)
   }
