@@ -44,7 +44,7 @@ test('a non-root user can work in an awkward path with a symlinked TMPDIR', asyn
   expect(readFileSync(timeline, 'utf8')).toContain('comes back')
 
   const tests = await run({ cwd: join(cwd, 'part1') })`npm test -- rules --no-color`
-  expect(tests.stdout).toMatch(/Test Files +2 passed \(2\)/)
+  expect(tests.stdout).toMatch(/Test Files +3 passed \(3\)/)
   await run`npm run -s explore -- part1 --seeds 2 --no-open`
   expect(await putAndGet(['./raft.sh', 'part7'], 'blue', options)).toBe('blue')
 
