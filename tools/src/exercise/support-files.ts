@@ -3,7 +3,7 @@ import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { ROOT } from '../cli/root.ts'
 import { fixTestImports } from '../parts/copy.ts'
-import { linkPackages } from '../parts/packages.ts'
+import { linkPackages, packageJsonFor } from '../parts/packages.ts'
 import { type ExercisePlan, parseSymbol, readPlan, shortName } from './plan.ts'
 
 /** The solution, and files that an exercise doesn't need. */
@@ -14,7 +14,13 @@ const EXCLUDED_PATH =
 export function addSupportFiles(root: string, part: string, folder: string): void {
   const source = join(root, part)
   const generated = {
-    'package.json': packageJsonFor(source, root, folder),
+    // With a name of its own, editors treat the package separately.
+    'package.json': packageJsonFor(
+      root,
+      part,
+      folder,
+      displayPath(root, folder).replaceAll('/', '-'),
+    ),
     'tsconfig.json': exerciseTsconfig(),
     'README.md': readmeFor(part, displayPath(root, folder), readPlan(root, part)),
   }
@@ -28,14 +34,6 @@ export function addSupportFiles(root: string, part: string, folder: string): voi
   })
   fixTestImports(root, folder)
   linkPackages(root, folder)
-}
-
-/** Gives the folder a unique package name, so that editors treat it separately. */
-function packageJsonFor(source: string, root: string, folder: string): string {
-  const fields = JSON.parse(readFileSync(join(source, 'package.json'), 'utf8'))
-  const { changes: _, ...others } = fields
-  const name = displayPath(root, folder).replaceAll('/', '-')
-  return `${JSON.stringify({ ...others, name }, null, 2)}\n`
 }
 
 /** Allows unused names, since the code that will use them isn't written yet. */
