@@ -11,7 +11,7 @@ import { createTempDir } from '../src/cli/cleanup.ts'
 import { UsageError } from '../src/cli/exit.ts'
 import { printLine } from '../src/cli/print.ts'
 import { ROOT } from '../src/cli/root.ts'
-import { listParts } from '../src/parts/find.ts'
+import { listParts, rejectLearnerCode } from '../src/parts/find.ts'
 import { type BenchmarkMain, parsePositiveInt } from './benchmark.ts'
 import { measureEditLoop } from './edit-loop.ts'
 import { MACHINE_SUMMARY } from './report.ts'
@@ -59,6 +59,7 @@ function chosenParts(names: readonly string[]): string[] {
   const parts = listParts(ROOT)
   for (const name of names) {
     if (parts.includes(name)) continue
+    rejectLearnerCode(name, 'this benchmark times our own test suite')
     throw new UsageError(`there is no part "${name}"; there are ${parts.join(', ')}`)
   }
   return parts.filter((part) => names.length === 0 || names.includes(part))

@@ -7,7 +7,7 @@ import { createProgram } from '../cli/command.ts'
 import { runMain, UsageError } from '../cli/exit.ts'
 import { printError, printLine } from '../cli/print.ts'
 import { ROOT } from '../cli/root.ts'
-import { listParts, resolvePart } from '../parts/find.ts'
+import { listParts, rejectLearnerCode, resolvePart } from '../parts/find.ts'
 import { readGallery } from '../parts/gallery-bugs.ts'
 import { editsIn, propagate } from './propagate.ts'
 import { hasConflictMarkers, Workspace } from './workspace.ts'
@@ -56,6 +56,8 @@ function main(): number {
   const workspace = new Workspace(ROOT, base)
   const edited = parts.find((part) => editsIn(workspace, part).length > 0)
   const [argument] = command.args
+  if (argument)
+    rejectLearnerCode(argument, 'only npm run exercise carries your code over')
   const start = argument === undefined ? edited : resolvePart(argument, parts)
   if (!start || !parts.includes(start)) {
     throw new UsageError(

@@ -1,5 +1,6 @@
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { createProgram, integerOption } from '../cli/command.ts'
+import { rejectLearnerCode } from '../parts/find.ts'
 import { DIFFICULTIES, type Difficulty } from './puzzles.ts'
 
 export interface PuzzleOptions {
@@ -101,5 +102,6 @@ function conflictingOptions(name: (typeof ACTIONS)[number]): string[] {
 
 function parsePart(text: string): string {
   if (/^(part)?\d+$/.test(text)) return `part${text.replace('part', '')}`
+  rejectLearnerCode(text, 'a puzzle is a bug in our code')
   throw new InvalidArgumentError('Expected a part such as part2.')
 }
