@@ -7,7 +7,7 @@ import { join, relative } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { writeFileAtomic } from '../cli/atomic-write.ts'
 import { openPage } from '../cli/open.ts'
-import { printLine, printVerbatim } from '../cli/print.ts'
+import { printError, printLine, printVerbatim } from '../cli/print.ts'
 import { showProgress } from '../cli/progress.ts'
 import { explainCheckResult } from '../histories/explain.ts'
 import { Cluster } from '../processes/cluster.ts'
@@ -53,7 +53,9 @@ export class ChaosRun {
   private readonly options: ChaosOptions
   private readonly namespaces: Namespaces | null
   private log: WriteStream | null = null
-  private readonly unexpectedExits: string[] = []
+  /** Unexpected exits, and exceptions in a learner's code. */
+  private readonly crashes = new Set<string>()
+  private readonly firstCrash = new AbortController()
   /** One summary per completed round. */
   readonly rows: RoundSummary[] = []
 
@@ -87,10 +89,9 @@ export class ChaosRun {
         this.log?.write('\n')
       },
       onUnexpectedExit: (id) => {
-        this.unexpectedExits.push(
-          `server ${id} exited unexpectedly; see ${cluster.outputFile(id)}`,
-        )
+        this.noteCrash(`server ${id} exited unexpectedly; see ${cluster.outputFile(id)}`)
       },
+      onBug: ({ text }) => this.noteCrash(text),
     })
     try {
       return await this.runRounds(cluster)
@@ -98,6 +99,11 @@ export class ChaosRun {
       await cluster.close()
       this.log?.end()
     }
+  }
+
+  private noteCrash(text: string): void {
+    this.crashes.add(text)
+    this.firstCrash.abort()
   }
 
   private get rerunCommand(): string {
@@ -126,7 +132,14 @@ export class ChaosRun {
   private async runRounds(cluster: Cluster): Promise<number> {
     const { options, program } = this
     this.rotateLog(cluster, 1)
-    await cluster.admin.waitForLeader()
+    const { signal } = this.firstCrash
+    await cluster.admin.waitForLeader(signal).catch((error) => {
+      if (!signal.aborted) throw error
+    })
+    if (signal.aborted) {
+      printError(['The cluster failed before round 1:', ...this.crashes].join('\n  '))
+      return EXIT_VIOLATION
+    }
     const clients = await loadClients(program)
     const nextStream = randomStreams(options.seed)
     const endsAt = performance.now() + options.minutes * 60_000
@@ -173,7 +186,7 @@ export class ChaosRun {
 
   private exitCodeFor({ found, problem }: RoundResult): number {
     if (found.verdict === 'not linearizable' || problem !== null) return EXIT_VIOLATION
-    if (this.unexpectedExits.length > 0) return EXIT_VIOLATION
+    if (this.crashes.size > 0) return EXIT_VIOLATION
     return found.verdict === 'unknown' ? EXIT_UNKNOWN : 0
   }
 
@@ -201,7 +214,7 @@ export class ChaosRun {
       toNdjson(round.faults.map(withDescription)),
     )
     const { found, problem } = round
-    const problems = [...this.unexpectedExits, ...(problem ? [problem] : [])]
+    const problems = [...new Set([...this.crashes, ...(problem ? [problem] : [])])]
     if (found.verdict === 'unknown')
       problems.push(`no verdict: the checker ran out of ${found.reason}`)
     // Loaded lazily, since most runs pass.

@@ -42,6 +42,7 @@ cache. The simulator's power failures can: see npm run explore.
 
 Examples:
   npm run chaos -- part5
+  npm run chaos -- exercises/part5         test your own code
   npm run chaos -- part5 --minutes 5 --seed 7
   npm run chaos -- part5 --mistake sessions-at-the-leader
   npm run chaos -- part6 --network relays  use the network that needs no root
@@ -51,8 +52,8 @@ Examples:
 
 Exit codes:
   0  the history is linearizable
-  1  it is not, a server exited unexpectedly, or the healed cluster made no
-     progress or did not converge
+  1  it is not, a server exited unexpectedly, your code threw, or the healed
+     cluster made no progress or did not converge
   2  invalid command line, port in use, or unsupported platform
   3  unknown: the linearizability check hit its limit`
 
@@ -61,7 +62,7 @@ process.exitCode = await runMain(main)
 async function main(): Promise<number> {
   const baseCommand = createProgram('npm run chaos --')
     .description('Injects faults into a real cluster and checks linearizability.')
-    .argument('[part]', 'a part with a key-value service (default: the last one)')
+    .argument('[part]', 'part4 or later, or an exercise (default: the last part)')
     .option('--minutes <n>', 'how long to run', parseMinutes, 1)
     .option('--seed <n>', 'seed for the faults and the operations', integerOption(0), 1)
     .option('--servers <n>', 'number of servers', integerOption(1), 3)

@@ -63,6 +63,8 @@ const MAX_STEPS = 16_000_000
 
 export async function runRound(options: RoundOptions): Promise<RoundResult> {
   const { cluster, number, nextStream, ms } = options
+  // Once a learner's code has thrown, the round has failed, and waiting is pointless.
+  const { nextBug } = cluster
   const history = new ClientHistory()
   const counts = { done: 0, 'not done': 0, unknown: 0 }
   const capabilities = {
@@ -72,6 +74,7 @@ export async function runRound(options: RoundOptions): Promise<RoundResult> {
   }
   const faults = generateFaultSchedule(nextStream(), capabilities, ms)
   const stopClients = new AbortController()
+  const signal = AbortSignal.any([stopClients.signal, nextBug])
   const keys = KEYS.map((key) => `${key}${number}`)
   const newClient = (id: number, random: Random) =>
     new RecordedClient({
@@ -89,14 +92,19 @@ export async function runRound(options: RoundOptions): Promise<RoundResult> {
   const workloads = Array.from({ length: options.clientCount }, (_, i) => {
     const random = nextStream()
     const client = newClient(options.firstClientId + i, random)
-    return runWorkload(client, { keys, random, options, signal: stopClients.signal })
+    return runWorkload(client, { keys, random, options, signal })
   })
-  await runFaultSchedule(faults, options)
+  await runFaultSchedule(faults, {
+    ...options,
+    signal: AbortSignal.any([options.signal, nextBug]),
+  })
   await cluster.faults.heal()
   stopClients.abort()
   await Promise.all(workloads)
   const reader = newClient(options.firstClientId + options.clientCount, nextStream())
-  const problem = (await readAllKeys(reader, keys)) ?? (await awaitConvergence(cluster))
+  const problem =
+    (await readAllKeys(reader, keys, nextBug)) ??
+    (await awaitConvergence(cluster, nextBug))
   await reader.close()
   const { rows } = history
   const parsedHistory = historyOfClients(rows)
@@ -193,10 +201,14 @@ function withLastSeenVersion(
 async function readAllKeys(
   reader: RecordedClient,
   keys: readonly string[],
+  bug: AbortSignal,
 ): Promise<string | null> {
   const deadline = performance.now() + RECOVERY_TIMEOUT_MS
   for (const key of keys) {
-    while ((await reader.execute({ op: 'get', key })).outcome !== 'done') {
+    while (
+      !bug.aborted &&
+      (await reader.execute({ op: 'get', key })).outcome !== 'done'
+    ) {
       if (performance.now() < deadline) continue
       return `reads still fail ${RECOVERY_TIMEOUT_MS / 1000} s after all faults were healed`
     }
@@ -209,9 +221,13 @@ async function readAllKeys(
  *
  * @returns the problem, or null.
  */
-async function awaitConvergence(cluster: Cluster): Promise<string | null> {
+async function awaitConvergence(
+  cluster: Cluster,
+  bug: AbortSignal,
+): Promise<string | null> {
   const deadline = performance.now() + RECOVERY_TIMEOUT_MS
   for (;;) {
+    if (bug.aborted) return bug.reason
     const problem = await findDivergence(cluster)
     if (problem === null) return null
     if (performance.now() > deadline) {

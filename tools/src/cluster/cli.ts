@@ -2,12 +2,13 @@
  * Starts a cluster of real processes, with a page for watching it and injecting faults.
  */
 import { mkdirSync } from 'node:fs'
-import { resolve } from 'node:path'
+import { basename, join, resolve } from 'node:path'
 import { createTempDir } from '../cli/cleanup.ts'
 import { createProgram, integerOption } from '../cli/command.ts'
 import { runMain, UsageError } from '../cli/exit.ts'
 import { openPage } from '../cli/open.ts'
 import { colorize, printError, printLine, printVerbatim } from '../cli/print.ts'
+import { unbroken } from '../cli/wrap.ts'
 import { checkPorts, type PortOptions, parsePort } from '../processes/port-options.ts'
 import { findServerProgram } from '../processes/program.ts'
 import type { MembershipView } from './membership.ts'
@@ -39,6 +40,8 @@ and remove servers and transfer leadership. Ctrl-C stops the servers.
 Examples:
   npm run cluster
   npm run cluster -- --part part4 --servers 5
+  npm run cluster -- --part exercises/part4
+                                        run your own code
   npm run cluster -- --data my-cluster  keep the servers' data and saved runs
   npm run cluster -- --raft-port 7100 --http-port 8100
   npm run cluster -- --chaos            inject random faults
@@ -56,7 +59,7 @@ process.exitCode = await runMain(main)
 async function main(): Promise<number> {
   const command = createProgram('npm run cluster --')
     .description('Runs a real cluster, with a page to watch it and inject faults.')
-    .option('--part <part>', 'a part with a key-value service (default: the last one)')
+    .option('--part <part>', 'part4 or later, or an exercise (default: the last part)')
     .option(
       '--servers <n>',
       `number of servers, up to ${MAX_SERVERS}`,
@@ -79,9 +82,11 @@ async function main(): Promise<number> {
   await checkPorts(options, options.servers)
   const folder = options.data
     ? resolve(options.data)
-    : createTempDir(`raft-cluster-${serverProgram.part}-`)
+    : createTempDir(`raft-cluster-${basename(serverProgram.part)}-`)
   mkdirSync(folder, { recursive: true })
-  const printEvent = options.json ? printJson : printText
+  const printEvent = options.json
+    ? printJson
+    : (notice: ClusterNotice) => printText(notice, folder)
   const monitor = await ClusterMonitor.start({
     program: serverProgram,
     servers: options.servers,
@@ -130,15 +135,17 @@ function printJson(notice: ClusterNotice): void {
 }
 
 /** Prints elections and faults; the page shows more. */
-function printText(notice: ClusterNotice): void {
+function printText(notice: ClusterNotice, folder: string): void {
   const { event, server, role, term } = notice
   if (event === 'role' && role === 'Leader') {
     printLine(colorize('green', `server ${server} is the leader in term ${term}`))
   }
   if (event === 'fault') printLine(colorize('yellow', String(notice.text)))
   if (event === 'death') {
-    printError(`server ${server} exited unexpectedly; see server-${server}.log`)
+    const log = join(folder, `server-${server}.log`)
+    printError(`server ${server} exited unexpectedly; see ${unbroken(log)}`)
   }
+  if (event === 'exception') printError(String(notice.text))
   if (event === 'members') {
     const { members, learner } = notice as unknown as MembershipView
     const learnerNote = learner === null ? '' : `; learner ${learner}`

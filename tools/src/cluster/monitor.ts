@@ -109,6 +109,7 @@ export class ClusterMonitor {
         if (event.event === 'fault') onNotice({ event: 'fault', text: event.msg })
       },
       onUnexpectedExit: (id, exit) => onNotice({ event: 'death', server: id, ...exit }),
+      onBug: (bug) => onNotice({ event: 'exception', ...bug }),
     })
     return new ClusterMonitor(options, { cluster, window, log, clients })
   }
@@ -148,6 +149,8 @@ export class ClusterMonitor {
     const { cluster, meter, window, rounds } = this
     return {
       part: cluster.part,
+      isLearnerCode: this.options.program.isLearnerCode,
+      exceptions: [...cluster.bugs.values()],
       hasMembers: this.hasMembers,
       servers: cluster.allIds.map((id) => this.serverView(id)),
       seconds: meter.samples,

@@ -31,6 +31,9 @@ export interface RoundView {
 
 export interface ClusterView {
   readonly part: string
+  readonly isLearnerCode: boolean
+  /** Where that code has thrown, as sentences. */
+  readonly exceptions: readonly string[]
   /** Whether the part supports membership changes and leadership transfer. */
   readonly hasMembers: boolean
   readonly servers: readonly ServerView[]

@@ -1,6 +1,7 @@
 /**
  * After a full score, prints a recap, a diff against the solution, and the next step.
  */
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { writeFileAtomic } from '../cli/atomic-write.ts'
@@ -17,13 +18,18 @@ export async function printNextSteps(
   printRow(`${colorize('bold', 'What you learned')}  `, readPlan(root, part).teaches)
   const page = await writeSolutionDiff(root, part, exercise, outDir)
   printVerbatim(`compare with the solution  ${page}`)
+  if (existsSync(join(root, part, 'src/operation/main.ts'))) {
+    printVerbatim(`run your own cluster       npm run cluster -- --part ${exercise}`)
+    printVerbatim(`send it a request          ./raft.sh ${exercise} put color blue`)
+    printVerbatim(`test it under real faults  npm run chaos -- ${exercise}`)
+  }
   const parts = partsWithExercise(root)
   const nextPart = parts[parts.indexOf(part) + 1]
   if (nextPart !== undefined) {
     printVerbatim(
       `continue with your code    npm run exercise -- ${nextPart} --from ${exercise}`,
     )
-  } else printLine('try a real cluster         npm run cluster')
+  }
 }
 
 /** @returns the URL of a page that compares the two versions. */

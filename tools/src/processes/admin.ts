@@ -29,9 +29,10 @@ export class ClusterAdmin {
   }
 
   /** @throws UsageError if no leader is elected in time. */
-  async waitForLeader(): Promise<number> {
+  async waitForLeader(signal?: AbortSignal): Promise<number> {
     const deadline = performance.now() + START_TIMEOUT_MS
     while (performance.now() < deadline) {
+      signal?.throwIfAborted()
       const leader = await this.leader()
       if (leader !== null) return leader
       await sleep(POLL_MS)

@@ -4,6 +4,7 @@
  */
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
+import { basePartName } from '../parts/find.ts'
 import type { Fault, TestLogLine } from '../testlog/event.ts'
 import { AddressBook, type AddressOptions } from './address-book.ts'
 import { ClusterAdmin } from './admin.ts'
@@ -11,6 +12,7 @@ import type { ClusterHandle } from './cluster-handle.ts'
 import { FaultInjector } from './fault-injector.ts'
 import { followServerLog } from './follow-log.ts'
 import { type ExitStatus, Incarnation } from './incarnation.ts'
+import type { Bug } from './learner-code.js'
 import { LogMerger, type MergedLine } from './log-merger.ts'
 import { httpAddress } from './members.ts'
 import type { Namespaces } from './namespaces.ts'
@@ -27,6 +29,14 @@ export interface ClusterOptions extends AddressOptions {
   readonly onLine: (line: MergedLine) => void
   /** Called when a server exits on its own. */
   readonly onUnexpectedExit: (id: number, exitStatus: ExitStatus) => void
+  readonly onBug?: (bug: ThrownBug) => void
+}
+
+interface ThrownBug extends Bug {
+  /** Null if a client threw it. */
+  readonly server: number | null
+  /** The other fields, as a sentence. */
+  readonly text: string
 }
 
 /** How often to emit buffered log lines. */
@@ -38,6 +48,8 @@ export class Cluster implements ClusterHandle {
   readonly network: RelayNetwork
   readonly admin = new ClusterAdmin(this)
   readonly faults = new FaultInjector(this)
+  /** The text of the clients' latest bug, and of each server's since it last started. */
+  readonly bugs = new Map<number | null, string>()
   private readonly addressBook: AddressBook
   private readonly removedIds = new Set<number>()
   private readonly options: ClusterOptions
@@ -47,6 +59,7 @@ export class Cluster implements ClusterHandle {
   private readonly merger: LogMerger
   private readonly flushTimer: NodeJS.Timeout
   private readonly closeController = new AbortController()
+  private bugController = new AbortController()
 
   static async start(options: ClusterOptions): Promise<Cluster> {
     await checkPlatformFor(options.program, options.folder)
@@ -126,6 +139,7 @@ export class Cluster implements ClusterHandle {
   /** Starts a server from its data directory, unless it is already running. */
   launch(id: number): void {
     if (this.processState(id) !== 'is down') return
+    this.bugs.delete(id)
     const isFirstLaunch = !this.incarnations.has(id)
     // Namespace addresses aren't loopback, but they never leave this machine.
     const { serveArgs = [] } = this.options
@@ -151,6 +165,7 @@ export class Cluster implements ClusterHandle {
       command,
       this.outputFile(id),
       this.network.proxyEnvironment(id),
+      (bug) => this.reportBug(id, bug),
     )
     this.incarnations.set(id, incarnation)
     this.processStates.set(id, 'runs')
@@ -208,7 +223,8 @@ export class Cluster implements ClusterHandle {
 
   /** Adds a line to the test log. */
   log(fields: Omit<TestLogLine, 'time' | 'test'>): void {
-    const line = { time: now(), test: this.part, ...fields }
+    // The servers use this name too. With another, the log would hold two runs.
+    const line = { time: now(), test: basePartName(this.part), ...fields }
     this.merger.add('cluster', Buffer.from(JSON.stringify(line)), now())
   }
 
@@ -219,6 +235,20 @@ export class Cluster implements ClusterHandle {
 
   logFault(msg: string, fault: Fault): void {
     this.log({ event: 'fault', msg, fault })
+  }
+
+  /** Aborts the next time that a learner's code throws. Its reason is the bug's text. */
+  get nextBug(): AbortSignal {
+    return this.bugController.signal
+  }
+
+  reportBug(server: number | null, bug: Bug): void {
+    const thrower = server === null ? 'a client' : `server ${server}`
+    const text = `${thrower} threw at ${bug.file}:${bug.line}: ${bug.problem}`
+    this.bugs.set(server, text)
+    this.options.onBug?.({ server, ...bug, text })
+    this.bugController.abort(text)
+    this.bugController = new AbortController()
   }
 
   /** A removed server counts as gone once its process has exited. */

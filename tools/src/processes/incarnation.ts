@@ -3,6 +3,7 @@ import { once } from 'node:events'
 import { closeSync, openSync, readdirSync, readFileSync } from 'node:fs'
 import { onExit } from '../cli/cleanup.ts'
 import { ROOT } from '../cli/root.ts'
+import type { Bug } from './learner-code.js'
 import { killWhenParentExits } from './watchdog.ts'
 
 /** Exactly one of the two fields is null. */
@@ -22,19 +23,22 @@ export class Incarnation {
   /**
    * @param outputFile the file to append stdout and stderr to.
    * @param environment variables to add to our own.
+   * @param onBug called when a learner's code throws; see `learner-code.js`.
    */
   constructor(
     command: readonly string[],
     outputFile: string,
     environment: Readonly<Record<string, string>>,
+    onBug: (bug: Bug) => void,
   ) {
     const [program = '', ...args] = command
     const fd = openSync(outputFile, 'a')
     this.child = spawn(program, args, {
       cwd: ROOT,
       env: { ...process.env, ...environment },
-      stdio: ['ignore', fd, fd],
+      stdio: ['ignore', fd, fd, 'ipc'],
     })
+    this.child.on('message', onBug)
     closeSync(fd)
     // The pid is undefined if the spawn failed; `exited` then rejects with the cause.
     this.pid = this.child.pid ?? 0

@@ -8,7 +8,8 @@ import type {
 import type { Random } from '../simulator/random.ts'
 import type { Outcome } from '../testlog/event.ts'
 import type { Cluster } from './cluster.ts'
-import type { ServerProgram } from './program.ts'
+import { locateBug } from './learner-code.js'
+import { RECORDER_FILE, type ServerProgram } from './program.ts'
 
 /** The fields of a part's operation type that we use here. */
 export interface KvOperation {
@@ -89,7 +90,7 @@ export async function loadClients({ folder }: ServerProgram): Promise<PartClient
   const importFile = (file: string) => import(pathToFileURL(join(folder, file)).href)
   const client = (await importFile('src/client.ts')) as ClientModule
   const transport = (await importFile('src/operation/transport.ts')) as TransportModule
-  const recorder = (await importFile('test/support/recorder.ts')) as RecorderModule
+  const recorder = (await importFile(RECORDER_FILE)) as RecorderModule
   const { part } = (await importFile('test/lab.ts')) as SimulatorModule
   const { draw } = part.clients
   const hasMembers = part.members !== undefined
@@ -174,11 +175,16 @@ export class RecordedClient {
       const result = await client.execute(operation, options)
       return { outcome: 'done', ms: elapsedMs(), result, reason: null }
     } catch (error) {
-      const { NotDone, UnknownOutcome } = this.options.clients.client
+      const { clients, cluster } = this.options
+      const { NotDone, UnknownOutcome } = clients.client
       const isNotDone = error instanceof NotDone
-      if (!isNotDone && !(error instanceof UnknownOutcome)) throw error
+      if (!isNotDone && !(error instanceof UnknownOutcome)) {
+        const bug = locateBug(error, cluster.part)
+        if (!bug) throw error
+        cluster.reportBug(null, bug)
+      }
       const outcome = isNotDone ? 'not done' : 'unknown'
-      return { outcome, ms: elapsedMs(), result: null, reason: error.message }
+      return { outcome, ms: elapsedMs(), result: null, reason: (error as Error).message }
     }
   }
 

@@ -1,40 +1,17 @@
 // @module-tag slow
 /** The grader's pages show the student's own code, and their commands reproduce them. */
 
-import {
-  cpSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { execa } from 'execa'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { ROOT } from '../../src/cli/root.ts'
-import { makeExercise } from '../../src/exercise/make.ts'
 import type { GradeFailure } from '../../src/grade/failure.ts'
 import { grade } from '../../src/grade/grade.ts'
 import { listFilesRecursively } from '../../src/parts/files.ts'
 import { quote } from '../quote.ts'
-import { replaceInFile, SLOW } from './copy.ts'
-
-/** The commands accept only exercises in the checkout. @param stage the first stub's. */
-function createExercise(part: string, stage?: number): string {
-  mkdirSync(join(ROOT, 'exercises'), { recursive: true })
-  const parentDir = mkdtempSync(join(ROOT, 'exercises/pages-'))
-  onTestFinished(() => {
-    for (const path of [parentDir, join(ROOT, 'timelines', relative(ROOT, parentDir))]) {
-      rmSync(path, { recursive: true, force: true })
-    }
-  })
-  const folder = join(parentDir, part)
-  makeExercise({ root: ROOT, part, folder, stage: stage ?? 1, force: false })
-  if (!stage) cpSync(join(ROOT, part, 'src'), join(folder, 'src'), { recursive: true })
-  return folder
-}
+import { createExercise, replaceInFile, SLOW } from './copy.ts'
 
 async function failureOf(
   folder: string,

@@ -1,0 +1,4 @@
+#!/usr/bin/env node
+import { runCompiled } from './compiled.js'
+
+await runCompiled(new URL('../src/processes/find-program.ts', import.meta.url))

@@ -1,0 +1,9 @@
+/** For raft.sh: prints the name of the part or exercise at a path, or why it can't run. */
+import { runMain } from '../cli/exit.ts'
+import { printVerbatim } from '../cli/print.ts'
+import { locateServerProgram } from './program.ts'
+
+process.exitCode = await runMain(async () => {
+  printVerbatim(locateServerProgram(process.argv[2]).part)
+  return 0
+})
