@@ -1,5 +1,5 @@
 /** Resolves the names in a TypeScript file to their declarations. */
-import { analyze } from '@typescript-eslint/scope-manager'
+import { analyze, type Scope } from '@typescript-eslint/scope-manager'
 import { type Program, parseSync, Visitor } from 'oxc-parser'
 
 /** A variable or a class member, with every place that names it. */
@@ -7,6 +7,8 @@ export interface Binding {
   readonly name: string
   readonly isMember: boolean
   readonly uses: readonly Use[]
+  /** For a variable other than a parameter: 0 at the top level, 1 inside that, and so on. */
+  readonly depth?: number
 }
 
 interface Use {
@@ -40,10 +42,14 @@ export function findBindings(text: string, file: string): Bindings {
   const variables = scopes
     .flatMap((scope) => scope.variables)
     .filter(({ defs }) => defs.some(({ type }) => type !== 'ImportBinding'))
-    .map(({ name, identifiers, references }) => {
+    .map(({ name, identifiers, references, defs, scope }) => {
       const nodes = [...identifiers, ...references.map(({ identifier }) => identifier)]
       const offsets = nodes.map(({ range }) => range[0])
-      return toBinding(name, false, offsets)
+      const isParameter = defs.some(({ type }) => type === 'Parameter')
+      return {
+        ...toBinding(name, false, offsets),
+        ...(!isParameter && { depth: depthOf(scope) }),
+      }
     })
   const offsetsOf = (member: string): number[] =>
     [...members, ...memberUses].filter(({ name }) => name === member).map((n) => n.start)
@@ -59,6 +65,10 @@ export function findBindings(text: string, file: string): Bindings {
       ...memberUses.flatMap(({ name }) => (memberNames.has(name) ? [] : `this.${name}`)),
     ]),
   }
+}
+
+function depthOf({ type, upper }: Scope): number {
+  return type === 'module' || !upper ? 0 : depthOf(upper) + 1
 }
 
 interface Name {
