@@ -1,6 +1,7 @@
 /** Runs every graded test on a student's own code, with none of ours substituted. */
+
+import type { ExerciseLocation } from '../exercise/added-code.ts'
 import type { ExercisePlan, Stage } from '../exercise/plan.ts'
-import type { ExerciseLocation } from './added-code.ts'
 import {
   explainTestFailure,
   explainViolation,

@@ -1,7 +1,8 @@
 /** Runs a student's code, with the solution in place of its stubs and chosen methods. */
+
+import type { ExerciseLocation } from '../exercise/added-code.ts'
 import type { ExercisePlan } from '../exercise/plan.ts'
 import { type FileOverride, SolutionPatcher } from '../exercise/solution-patcher.ts'
-import type { ExerciseLocation } from './added-code.ts'
 import type {
   ExploreOptions,
   RunnerRequest,

@@ -6,9 +6,10 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { readText } from '../../src/cli/read-text.ts'
 import { ROOT } from '../../src/cli/root.ts'
-import { giveMethod } from '../../src/exercise/give.ts'
+import { giveMethod, giveMethods } from '../../src/exercise/give.ts'
 import { makeExercise } from '../../src/exercise/make.ts'
 import { pendingUpdates } from '../../src/exercise/pending-updates.ts'
+import { pendingPlumbing } from '../../src/exercise/plumbing.ts'
 import { typeErrorsIn } from '../../src/exercise/type-errors.ts'
 import { grade } from '../../src/grade/grade.ts'
 import { findDefinitions } from '../../src/source/definitions.ts'
@@ -135,3 +136,47 @@ test('the grader asks for an update first, and --give can make it', SLOW, async 
   expect(readText(join(`${kept}`, 'src/raft.ts'))).toContain('this.currentTerm++')
   expect(pendingUpdates(folder)).toEqual([])
 })
+
+test(
+  'part 6 offers its plumbing, marks uses of the log, and renames a file',
+  SLOW,
+  () => {
+    const from = copySolution('part5')
+    const edit = (file: string, line: string, added: string) =>
+      replaceInFile(from, `src/${file}`, line, `${added}\n${line}`)
+    writeFileSync(join(from, 'src/snapshots.ts'), 'export const mine = 1\n')
+    edit('raft.ts', 'import type', "import { mine } from './snapshots.ts'")
+    edit(
+      'raft.ts',
+      quote('part5', 'private majority()'),
+      'private first() {\nreturn this.log[mine]\n}\nprivate contacts = 0',
+    )
+    edit('raft.ts', quote('part5', 'this.leaderId = args.leaderId'), 'this.contacts++')
+    edit('raft.ts', quote('part5', 'this.currentTerm += 1'), 'this.contacts = 0')
+    edit(
+      'storage.ts',
+      quote('part5/src/storage.ts', 'const state = new Recovery()'),
+      'void 0',
+    )
+    edit(
+      'sessions.ts',
+      quote('part5/src/sessions.ts', 'this.termBeganAt = this.time'),
+      'void 0',
+    )
+    const { folder, changedFields } = carryOver(from, 'part6')
+    const text = readText(join(folder, 'src/raft.ts'))
+    expect(changedFields).toMatchObject([{ users: ['ConsensusModule.first'] }])
+    expect(text).toMatch(/first\(\) \{\n.*TODO.*base\.index.*\nreturn this\.log/)
+    expect(text).toContain("import { mine } from './snapshots-from-part5.ts'")
+
+    const location = { root: ROOT, part: 'part6', exercise: 'exercises/part6', folder }
+    const { methods, command, entangled } = pendingPlumbing(location)
+    expect(command).toBe('npm run exercise -- part6 --give advanceTime,load')
+    expect(entangled).toEqual(['ConsensusModule.appendEntries'])
+    const kept = `${folder}-before-1`
+    expect(giveMethods(location, methods)).toMatchObject([{ kept }, { kept }])
+    expect(pendingUpdates(folder).map(({ name }) => name)).toEqual(entangled)
+    expect(pendingUpdates(kept)).toHaveLength(3)
+    expect(typeErrorsIn(ROOT, folder)).toEqual([])
+  },
+)

@@ -74,7 +74,7 @@ test('a method that the next part changes is kept, and marked with that change',
   const carried = carryOver(studentVersion, changedSource)
   expect(carried).toMatchObject({ changed: ['Counter.add'], begun: [], dropped: [] })
   expect(carried.text).toMatch(
-    /TODO\(part2\).*\n.*\n +\/\/ \+ +this\.save\(\)\n.*\n.*not yet: add.*\n.*Your version from part1:\n {4}this\.total = n \+ this\.total\n {2}\}/,
+    /TODO\(part2\).*\n.*false type errors.*\n.*\n +\/\/ \+ +this\.save\(\)\n.*\n.*not yet: add.*\n.*Your version from part1:\n {4}this\.total = n \+ this\.total\n {2}\}/,
   )
 })
 
@@ -252,4 +252,43 @@ test('a TODO does not show our version of a deleted helper that is a stub again'
   })
   expect(text).toContain('not yet: send')
   expect(text).not.toContain('solution')
+})
+
+test.each([
+  ['ours', '+= step'],
+  ['the student’s', '-= -step'],
+])('a variable of %s makes way for a new parameter', (_, code) => {
+  const before = baseSource.replace(
+    'this.total += n',
+    'const { step } = a\n    this.total += step',
+  )
+  const after = baseSource.replace('add(n: number', 'add(n: number, step: number')
+  const { text } = carryOver(before.replace('+= step', code), after, {
+    before,
+    exercise: withStub(after),
+  })
+  expect(text).toContain(`{ step: stepFromPart1 } = a\n    this.total ${code}FromPart1`)
+  expect(text).toContain('use the new parameter step')
+})
+
+test('a method that we gave is a stub if the next part assigns it, but not in an upgrade', () => {
+  const exercise = withStub(baseSource)
+  expect(carryOver(baseSource, baseSource, { exercise }).text).toBe(exercise)
+  const parts = { from: 'part2', to: 'part2' }
+  expect(carryOver(baseSource, baseSource, { exercise, parts }).text).toBe(baseSource)
+})
+
+test('a reworded log message needs no update', () => {
+  const reworded = ['Counter.add']
+  expect(carryOver(studentVersion, changedSource, { reworded }).text).toBe(
+    studentVersion,
+  )
+})
+
+test('a #private member that the next part lacks stays while it is used', () => {
+  const own = baseSource
+    .replace('private double', '#double')
+    .replace('+= n', '+= this.#double(n)')
+  const after = baseSource.replace(/\n {2}private double[^}]*\}\n/, '')
+  expect(carryOver(own, after).text).toBe(own)
 })

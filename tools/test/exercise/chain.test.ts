@@ -1,10 +1,12 @@
 /** One learner's way from part 1 to part 7, with a type check at each step. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { transformSync } from 'esbuild'
 import { expect, test } from 'vitest'
 import { readText } from '../../src/cli/read-text.ts'
 import { ROOT } from '../../src/cli/root.ts'
 import { bodyTexts } from '../../src/exercise/bodies.ts'
+import { listSourceFiles } from '../../src/exercise/carry-folder.ts'
 import {
   leafDeclarations,
   parseDeclarations,
@@ -14,6 +16,7 @@ import { withOwnImports } from '../../src/exercise/imports.ts'
 import { makeExercise } from '../../src/exercise/make.ts'
 import { pendingUpdates } from '../../src/exercise/pending-updates.ts'
 import {
+  helperOwners,
   parseSymbol,
   partsWithExercise,
   readPlan,
@@ -55,6 +58,15 @@ test('solved exercises type-check after their updates, and each update says why'
       expect(why, `${part} has no reason for ${name}`).toBeDefined()
       expect(body?.replaceAll(/\n *\/\//g, ''), `${part} ${name}`).toContain(why)
     }
+    const pending = updates.map(({ file, name }) => `${file}#${name}`)
+    const { plumbing = [], logWording = [] } = readPlan(ROOT, part)
+    const helpers = [...helperOwners(ROOT, part).keys()]
+    expect([...pending, ...helpers]).toEqual(expect.arrayContaining(plumbing))
+    expect(pending.filter((symbol) => logWording.includes(symbol))).toEqual([])
+    expect(toWrite).toEqual(readPlan(ROOT, part).stages.flatMap(({ write }) => write))
+    // Unlike our parser, the compiler rejects a name that is declared twice.
+    for (const file of listSourceFiles(folder))
+      transformSync(readText(join(folder, file)), { loader: 'ts' })
     updateCount += updates.length
     const methods = [...updates, ...toWrite.map(({ symbol }) => parseSymbol(symbol))]
     for (const [file, some] of groupBy(methods, ({ file }) => file))

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { readText } from '../../src/cli/read-text.ts'
 import { ROOT } from '../../src/cli/root.ts'
-import { giveMethod } from '../../src/exercise/give.ts'
+import { giveMethod, giveMethods } from '../../src/exercise/give.ts'
 import { makeExercise } from '../../src/exercise/make.ts'
 import { quote } from '../quote.ts'
 import { newFolderPath, replaceInFile } from './copy.ts'
@@ -31,8 +31,10 @@ test('nothing changes if the method uses a field that the student renamed', () =
   const folder = newExercise('part1')
   replaceInFile(folder, 'src/raft.ts', quote('part1', 'private votesReceived'), 'tally')
   const before = readText(join(folder, 'src/raft.ts'))
-  expect(() => giveMethod(ROOT, 'part1', folder, 'countVotes')).toThrow(
-    /nothing was changed\n.*'votesReceived' does not exist/,
+  expect(() =>
+    giveMethods({ root: ROOT, part: 'part1', folder }, ['majority', 'countVotes']),
+  ).toThrow(
+    /^our countVotes .*nothing was changed\n.*'votesReceived' does not exist.*--give majority$/s,
   )
   expect(readText(join(folder, 'src/raft.ts'))).toBe(before)
   expect(existsSync(`${folder}-before-1`)).toBe(false)

@@ -1,7 +1,8 @@
 /** Finds the helpers and fields that a student has added to the ones we provide. */
 import { join } from 'node:path'
 import { readText } from '../cli/read-text.ts'
-import { isWritten } from '../exercise/bodies.ts'
+import { listFilesRecursively } from '../parts/files.ts'
+import { isWritten } from './bodies.ts'
 import {
   type Declaration,
   fingerprintOf,
@@ -9,10 +10,9 @@ import {
   memberName,
   membersUsedBy,
   parseDeclarations,
-} from '../exercise/declarations.ts'
-import { helperOwners, parseSymbol } from '../exercise/plan.ts'
-import { translatorFor } from '../exercise/upgrade.ts'
-import { listFilesRecursively } from '../parts/files.ts'
+} from './declarations.ts'
+import { helperOwners, parseSymbol } from './plan.ts'
+import { translatorFor } from './upgrade.ts'
 
 export interface ExerciseLocation {
   readonly root: string

@@ -1,0 +1,42 @@
+/** Carries over the files that a student added. */
+import { cpSync, existsSync, writeFileSync } from 'node:fs'
+import { join, posix } from 'node:path'
+import { readText } from '../cli/read-text.ts'
+import { findImports } from '../source/definitions.ts'
+import type { Renames } from './rename.ts'
+
+/**
+ * Copies them as far as `file` imports them.
+ * @param moves new paths for the files whose names the later part uses.
+ */
+export function copyOwnModules(
+  earlierFolder: string,
+  folder: string,
+  file: string,
+  moves: Renames,
+): void {
+  for (const specifier of findImports(readText(join(folder, file)), file).keys()) {
+    const path = posix.join(posix.dirname(file), specifier)
+    if (!specifier.startsWith('.') || !path.startsWith('src/')) continue
+    const [oldPath = path] = [...moves].find(([, to]) => to === path) ?? []
+    const [source, target] = [join(earlierFolder, oldPath), join(folder, path)]
+    if (existsSync(target) || !existsSync(source)) continue
+    cpSync(source, target, { recursive: true })
+    if (!path.endsWith('.ts')) continue
+    if (moves.size > 0)
+      writeFileSync(target, withMovedImports(readText(target), path, moves))
+    copyOwnModules(earlierFolder, folder, path, moves)
+  }
+}
+
+export function withMovedImports(text: string, file: string, moves: Renames): string {
+  if (moves.size === 0) return text
+  return [...findImports(text, file).keys()].reduce((result, specifier) => {
+    const to = moves.get(posix.join(posix.dirname(file), specifier))
+    if (to === undefined) return result
+    const moved = `${posix.dirname(specifier)}/${posix.basename(to)}`
+    return result
+      .replaceAll(`'${specifier}'`, `'${moved}'`)
+      .replaceAll(`"${specifier}"`, `"${moved}"`)
+  }, text)
+}
