@@ -49,6 +49,21 @@ export function withOwnImports(
   )
 }
 
+/** Marks them as types, so that the file loads, and the compiler still reports them. */
+export function withGoneImportsErased(
+  text: string,
+  file: string,
+  isGone: IsGone,
+): string {
+  return parseSync(file, text)
+    .module.staticImports.flatMap(({ moduleRequest, entries }) =>
+      entries.flatMap(({ isType, importName: { name, start } }) =>
+        !isType && name && isGone(moduleRequest.value, name) ? (start ?? []) : [],
+      ),
+    )
+    .reduceRight((result, at) => `${result.slice(0, at)}type ${result.slice(at)}`, text)
+}
+
 /** The names that may refer to an import. Strings, comments and properties don't. */
 function namesUsedIn(text: string, file: string): Set<string> {
   const names = walk(text, file).flatMap(({ node, parent }) => {

@@ -14,6 +14,7 @@ export function copyOwnModules(
   folder: string,
   file: string,
   moves: Renames,
+  adapt: (text: string, file: string) => string,
 ): void {
   for (const specifier of findImports(readText(join(folder, file)), file).keys()) {
     const path = posix.join(posix.dirname(file), specifier)
@@ -23,9 +24,9 @@ export function copyOwnModules(
     if (existsSync(target) || !existsSync(source)) continue
     cpSync(source, target, { recursive: true })
     if (!path.endsWith('.ts')) continue
-    if (moves.size > 0)
-      writeFileSync(target, withMovedImports(readText(target), path, moves))
-    copyOwnModules(earlierFolder, folder, path, moves)
+
+    writeFileSync(target, adapt(withMovedImports(readText(target), path, moves), path))
+    copyOwnModules(earlierFolder, folder, path, moves, adapt)
   }
 }
 
