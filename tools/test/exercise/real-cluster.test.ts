@@ -1,7 +1,7 @@
 // @module-tag slow
 // @module-tag real-time
 /** A learner's code in real processes. */
-import { rmSync } from 'node:fs'
+import { existsSync, rmSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { execa } from 'execa'
 import { expect, test } from 'vitest'
@@ -85,6 +85,7 @@ test('raft.sh and chaos name a line that throws at startup', SLOW, async () => {
 test('npm test in an exercise restores its packages', SLOW, async () => {
   const cwd = createExercise('part1')
   rmSync(join(cwd, 'node_modules'))
-  const { exitCode, stderr } = await run({ cwd })`npm test -- test/rules.test.ts`
+  const { exitCode, stderr } = await run({ cwd })`npm test -- --help`
   expect(exitCode, stderr).toBe(0)
+  expect(existsSync(join(cwd, 'node_modules/tools'))).toBe(true)
 })
