@@ -22,9 +22,9 @@ export function copyOwnModules(
     const [oldPath = path] = [...moves].find(([, to]) => to === path) ?? []
     const [source, target] = [join(earlierFolder, oldPath), join(folder, path)]
     if (existsSync(target) || !existsSync(source)) continue
-    cpSync(source, target, { recursive: true })
+    // Through a copied symlink, our edits would change the student's original.
+    cpSync(source, target, { recursive: true, dereference: true })
     if (!path.endsWith('.ts')) continue
-
     writeFileSync(target, adapt(withMovedImports(readText(target), path, moves), path))
     copyOwnModules(earlierFolder, folder, path, moves, adapt)
   }
