@@ -10,7 +10,8 @@ import { callUserCode, describeThrown, framesOf } from '../replica/thrown.ts'
 import { withEvidence } from '../simulator/evidence.ts'
 import { InvariantViolation } from '../simulator/index.ts'
 import { type Difference, firstDifference } from './difference.ts'
-import { TIMER, withTraps } from './traps.ts'
+import { withTimers } from './timers.ts'
+import { withTraps } from './traps.ts'
 
 export type UserInvariant = (state: never) => unknown
 
@@ -56,7 +57,8 @@ export class MachineChecker {
     const entry = nameEntry(index, command)
     const replay = ({ base, commands }: Lineage) => {
       const copy = new MachineStore(this.machine, base)
-      for (const earlier of commands.slice(0, -1)) copy.execute(earlier)
+      for (const earlier of commands.slice(0, -1))
+        withTimers(() => copy.execute(earlier))
       return execute(copy, command, entry)
     }
     const known = this.expected.get(index)
@@ -147,8 +149,25 @@ function outsideState(facts: string): InvariantViolation {
   )
 }
 
-/** Runs a command, with the checks that need no second run. */
+/** Runs a command and its timers, with the checks that need no second run. */
 function execute(store: MachineStore, command: string, entry: string): Effect {
+  const checkTimer = ({ state }: Effect, isPromiseTimer: boolean) => {
+    const change = firstDifference(decode(state), store.state, 'state')
+    if (!change && !isPromiseTimer) return
+    const problem = change
+      ? `changes ${change.path}, but it fires between different commands on each ` +
+        'server. Store a deadline in the state, and put the time in the commands'
+      : "resolves a promise, so its effect on the state can't be checked. To notify " +
+        'other code, use `watch`, or a timer with a callback'
+    throw new InvariantViolation(
+      'Deterministic Apply',
+      `in ${entry} \`apply\` started a timer that ${problem}`,
+    )
+  }
+  return withTimers(() => executeApply(store, command, entry), checkTimer)
+}
+
+function executeApply(store: MachineStore, command: string, entry: string): Effect {
   const before = store.encodeState()
   const calls: string[] = []
   const outcome = withTraps(
@@ -156,15 +175,10 @@ function execute(store: MachineStore, command: string, entry: string): Effect {
     (call) => calls.push(call),
   )
   if (calls.length > 0) {
-    const problem =
-      calls[0] === TIMER
-        ? 'started a timer, which fires between different commands on each server. ' +
-          'Store a deadline in the state, and put the time in the commands'
-        : `called ${calls[0]}, which is nondeterministic. Call it before \`submit\`, ` +
-          'and put the value in the command'
     throw new InvariantViolation(
       'Deterministic Apply',
-      `in ${entry} \`apply\` ${problem}`,
+      `in ${entry} \`apply\` called ${calls[0]}, which is nondeterministic. Call it ` +
+        'before `submit`, and put the value in the command',
     )
   }
   const problem = store.whyUnstorable()

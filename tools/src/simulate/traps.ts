@@ -1,12 +1,7 @@
 /**
  * Notices when code reads a real clock or a random number. Comparing servers isn't enough:
- * a whole simulation takes a few real ms, so they would all see nearly the same time. For
- * the same reason, a timer would fire only after the test had passed.
+ * a whole simulation takes a few real ms, so they would all see nearly the same time.
  */
-import { createHook } from 'node:async_hooks'
-
-/** What `onCall` gets for any kind of timer. */
-export const TIMER = 'timer'
 
 const TEMPORAL_NOW = Object(Reflect.get(globalThis, 'Temporal')).Now ?? {}
 const DATE_FORMAT = Intl.DateTimeFormat.prototype
@@ -47,7 +42,6 @@ export function withTraps<T>(work: () => T, onCall: (call: string) => void): T {
       },
     }),
     ...trapDateFormats(onCall),
-    trapTimers(onCall),
   )
   try {
     return work()
@@ -76,22 +70,6 @@ function trapDateFormats(onCall: (call: string) => void): (() => void)[] {
     () => Object.defineProperty(DATE_FORMAT, 'format', format),
     intercept(DATE_FORMAT, 'formatToParts', reporting('formatToParts')),
   ]
-}
-
-/** A hook also sees timers that were imported. We cancel them, so that the test can end. */
-function trapTimers(onCall: (call: string) => void): () => void {
-  const cancellations: (() => void)[] = []
-  const hook = createHook({
-    init(_id, type, _trigger, timer) {
-      if (type !== 'Timeout' && type !== 'Immediate') return
-      onCall(TIMER)
-      cancellations.push(() => (timer as Disposable)[Symbol.dispose]())
-    },
-  }).enable()
-  return () => {
-    hook.disable()
-    for (const cancel of cancellations) cancel()
-  }
 }
 
 /** @returns a function that undoes it. */

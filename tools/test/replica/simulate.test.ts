@@ -2,11 +2,13 @@
 import { randomInt } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { counter } from '../../../examples/counter.ts'
 import { encode } from '../../src/replica/encoding.ts'
+import type { Step } from '../../src/simulate/checker.ts'
 import { simulate } from '../../src/simulate/index.ts'
 import { MachineRun } from '../../src/simulate/machine-run.ts'
+import { findReducer } from '../../src/simulate/reducer.ts'
 import { tempDir } from './fixtures.ts'
 
 type Apply = (state: { n: number; x: unknown }, digit: number) => unknown
@@ -30,7 +32,17 @@ test.each<[string, Apply, RegExp, object?]>([
   ['a rare coin', () => Math.random() < 1e-9, /^Deterministic.*Math.random/],
   ['a stopwatch', () => process.hrtime.bigint() > 0, /^Deterministic.*hrtime/],
   ['a formatted today', () => days.format(), /^Deterministic.*format\(\)/],
-  ['an imported timer', () => void sleep(1).then(fail), /^Deterministic.*a timer/],
+  ['a promise timer', () => void sleep(1).then(fail), /^Deterministic.*a promise/],
+  [
+    'a handmade promise timer',
+    () => void new Promise((resolve) => setTimeout(() => resolve(1))),
+    /^Deterministic.*a promise/,
+  ],
+  [
+    'a chain of timers that changes the state',
+    (s) => void setImmediate((a) => setInterval((b) => b.n++, 1e6, a), s),
+    /^Deterministic.*timer that changes state.n/,
+  ],
   [
     'an outside flag',
     (s, d) =>
@@ -125,6 +137,7 @@ test.each<[string, Apply]>([
     'a shared constant in a cyclic state',
     (s) => (s.x = { root: s, jobs: [IDLE, Object(s.x).jobs?.[0]] }),
   ],
+  ['a timer that is cleared', (s) => clearTimeout(setTimeout(() => s.n++))],
   ['a lookup table', (s, d) => ({ ...s, day: days.format(d) })],
 ])('accepts %s', async (_, apply) => {
   await expect(run(apply, { seeds: 2 })).resolves.toBeUndefined()
@@ -136,6 +149,45 @@ test('tells a reducer that starts empty from a stateless machine', async () => {
     simulate({ name: 'test', initial: {}, apply }, options)
   await expect(runWith((s, d) => ({ ...s, [d]: 1 }))).rejects.toThrow('Apply in Place')
   await expect(runWith((_, d) => ({ [d]: 1 }))).resolves.toBeUndefined()
+})
+
+test('timers may notify, throw and repeat, and none outlives the run', async () => {
+  const notify = vi.fn(async (_time?: number) => void setImmediate(notify, Date.now()))
+  await run(
+    (s) => {
+      setImmediate(notify)
+      setInterval(fail, 1)
+      return s.n++
+    },
+    { seeds: 1 },
+  )
+  expect(notify.mock.calls.length).toBeGreaterThan(0)
+  notify.mockClear()
+  await sleep(5)
+  expect(notify.mock.calls.length).toBe(0)
+})
+
+test('tells a reducer from a machine that only reorders its state', () => {
+  const isReducer = <S extends object>(initial: S, apply: (state: S) => unknown) => {
+    const [before, result] = [initial, apply(initial)].map((each) => encode(each, ''))
+    const step = { before, command: encode(0, ''), outcome: { result } } as Step
+    return findReducer({ name: 'test', initial, apply }, [step, step]) !== null
+  }
+  const items = [2, 3, 1]
+  const ring = items.map((id) => ({ id, next: {} }))
+  for (const [i, node] of ring.entries()) node.next = ring.at(i - 1) ?? {}
+  expect([
+    isReducer(items, (s) => s.toSorted()),
+    isReducer(ring, (s) => s.toReversed()),
+    isReducer(new Set(items), (s) => new Set([...s].sort())),
+    isReducer(new Map(items.entries()), (s) => new Map([...s].reverse())),
+    isReducer({ items }, (s) => ({ items: s.items.toReversed(), count: 3 })),
+  ]).not.toContain(true)
+  expect([
+    isReducer(items, (s) => [...s, 1].sort()),
+    isReducer([1, 1, 2], (s) => s.with(0, 2)),
+    isReducer({ todo: items, done: [0] }, (s) => ({ todo: s.done, done: s.todo })),
+  ]).not.toContain(false)
 })
 
 test('a seed replays its failure', async () => {
