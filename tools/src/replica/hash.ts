@@ -25,16 +25,20 @@ export interface StateHash {
  * The order of a Map or a Set counts, but not that of an object's keys.
  *
  * @param deadline on the clock of `performance.now`.
- * @returns null if that isn't enough time, or if the state is far from plain data.
+ * @returns null if that isn't enough time.
+ * @throws if the state is nested too deeply, or is far from plain data.
  */
 export function hashState(state: object, deadline: number): StateHash | null {
   const walk = new Walk(deadline)
   try {
     return { hash: digest(walk.textOf(state, 0)), size: walk.size }
-  } catch {
-    return null
+  } catch (error) {
+    if (error instanceof OutOfTime) return null
+    throw error
   }
 }
+
+class OutOfTime extends Error {}
 
 class Walk {
   size = 0
@@ -126,8 +130,7 @@ class Walk {
   private reserve(values: number): void {
     if (this.size + values < this.nextClockRead) return
     this.nextClockRead = this.size + VALUES_PER_CLOCK_READ
-    if (performance.now() + values / VALUES_PER_MS > this.deadline)
-      throw new RangeError('out of time')
+    if (performance.now() + values / VALUES_PER_MS > this.deadline) throw new OutOfTime()
   }
 }
 

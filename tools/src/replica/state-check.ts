@@ -11,6 +11,7 @@ import type { Clock } from '../../../part7/src/messages.ts'
 import { hashState, type StateHash } from './hash.ts'
 import type { CheckEntry, StoreEvents } from './machine-store.ts'
 import { findUnstorable } from './plain-data.ts'
+import { describeThrown } from './thrown.ts'
 import type { Warnings } from './warnings.ts'
 
 const INTERVAL_MS = 3_000
@@ -68,7 +69,8 @@ export class StateCheck {
   private intervalMs = INTERVAL_MS
   /** Null if hashing gave up. */
   private latest: StateHash | null = null
-  private hasGivenUp = false
+  /** Why it gave up. Each reason is reported once in a row. */
+  private obstacle: 'time' | 'error' | null = null
   private hasAppliedSince = true
   private hasChangedOutside = false
   /** Set while a turn of the event loop is hashing, since one turn can hold many checks. */
@@ -119,30 +121,55 @@ export class StateCheck {
   }
 
   private hash(): string | undefined {
-    const { clock, budgetMs, state, logger } = this.options
+    const { clock, budgetMs } = this.options
     const before = this.hasAppliedSince ? null : this.latest
     if (before && this.deadline !== null) return before.hash
     if (this.deadline === null) clock.setTimeout(() => this.endTurn(), 0)
     const startedAt = performance.now()
     const cpuBefore = process.cpuUsage()
     this.deadline ??= startedAt + budgetMs
-    const latest = hashState(state(), this.deadline)
+    const latest = this.tryHashing(this.deadline)
     const factor = latest ? PAUSE_FACTOR : FAILED_PAUSE_FACTOR
     // A stalled process says nothing about the state's size.
     const cpuMs = process.cpuUsage(cpuBefore).user / 1000
     const tookMs = Math.min(cpuMs, performance.now() - startedAt)
     this.intervalMs = Math.max(INTERVAL_MS, factor * tookMs)
     if (before && latest && before.hash !== latest.hash) this.hasChangedOutside = true
-    if (!latest && !this.hasGivenUp) {
-      logger.info(
-        `giving up on a state check, since hashing takes over ${Math.round(budgetMs)} ms ` +
-          'and could cause an election; trying again later',
-      )
-    }
-    this.hasGivenUp = !latest
     this.hasAppliedSince = false
     this.latest = latest
     return latest?.hash
+  }
+
+  private tryHashing(deadline: number): StateHash | null {
+    const { budgetMs, state, logger } = this.options
+    const giveUp = (reason: string) =>
+      logger.info(`giving up on a state check, since ${reason}; trying again later`)
+    try {
+      const hash = hashState(state(), deadline)
+      if (!hash && this.obstacle !== 'time')
+        giveUp(
+          `hashing takes over ${Math.round(budgetMs)} ms and could cause an election`,
+        )
+      this.obstacle = hash ? null : 'time'
+      return hash
+    } catch (error) {
+      if (this.obstacle !== 'error' && !this.warnIfUnstorable())
+        giveUp(`hashing threw "${describeThrown(error)}"`)
+      this.obstacle = 'error'
+      return null
+    }
+  }
+
+  private warnIfUnstorable(): boolean {
+    const { warnings, state } = this.options
+    let problem: string | null
+    try {
+      problem = findUnstorable(state(), 'state')
+    } catch (error) {
+      problem = `reading the state threw "${describeThrown(error)}"`
+    }
+    if (problem) warnings.warn('unstorable state', `snapshots will fail: ${problem}`)
+    return problem !== null
   }
 
   private endTurn(): void {
@@ -195,10 +222,9 @@ export class StateCheck {
   }
 
   private conclude(index: number, hashes: ReadonlyMap<number, string>): void {
-    const { warnings, state, memberIds, logger } = this.options
+    const { warnings, memberIds, logger } = this.options
     // Since it could be hashed, the state is small enough for this.
-    const problem = this.latest && findUnstorable(state(), 'state')
-    if (problem) warnings.warn('unstorable state', `snapshots will fail: ${problem}`)
+    if (this.latest) this.warnIfUnstorable()
     const ids = [...hashes.keys()].sort((a, b) => a - b)
     const sides = [...new Set(ids.map((id) => hashes.get(id)))]
       .map((hash) => ids.filter((id) => hashes.get(id) === hash))

@@ -18,11 +18,14 @@ export interface WatchSource {
 export function watch<T>(source: WatchSource): AsyncIterable<T> {
   const controller = new AbortController()
   const results = generate<T>(source, controller)
-  const end = results.return.bind(results)
   // By itself, a generator that is waiting for a change would end only after one.
-  results.return = (value) => {
-    controller.abort()
-    return end(value)
+  // `Readable.from` ends it with `throw` when a stream fails.
+  for (const method of ['return', 'throw'] as const) {
+    const end = results[method].bind(results)
+    results[method] = (value: undefined) => {
+      controller.abort()
+      return end(value)
+    }
   }
   return results
 }

@@ -1,5 +1,7 @@
 /** The state check, the replay's safeguards and `watch`, around stores that share a log. */
-import { EventEmitter } from 'node:events'
+import { EventEmitter, once } from 'node:events'
+import { PassThrough, Readable } from 'node:stream'
+import { pipeline } from 'node:stream/promises'
 import { pino } from 'pino'
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
 import type { Operation } from '../../../part7/src/kv.ts'
@@ -72,7 +74,7 @@ describe('the state check', () => {
         budgetMs,
         clock: { ...realClock, setTimeout, clearTimeout: clearTimeout as never },
         state: () => server.store.state,
-        memberIds: () => [0, 1, 2],
+        memberIds: () => [...new Set([0, 1, 2, ...applies.keys()])],
         async propose(entry) {
           if (unheard.has(id)) return false
           return !!setTimeout(() => commit(toCheckOperation(entry)), 1)
@@ -140,6 +142,13 @@ describe('the state check', () => {
     expect(handovers).toEqual([])
   })
 
+  test('two of four are no majority', async () => {
+    const { submit, handovers } = await createCluster(push, push, double, double)
+    await submit('milk')
+    expect(emitted).toHaveLength(4)
+    expect(handovers).toEqual([])
+  })
+
   test('a hash that was lost is sent again', async () => {
     const { submit, settle, unheard } = await createCluster(push, push, double)
     unheard.add(2)
@@ -169,10 +178,22 @@ describe('the state check', () => {
     expect(emitted.join('\n')).toMatch(message)
   })
 
-  test('finds an unstorable state before a snapshot does', async () => {
-    const { submit } = await createCluster((state) => push(state, push))
+  const fail = () => {
+    throw new Error('no')
+  }
+  test.each([
+    ['state.items[0] is a function', push],
+    ['is a getter', Object.defineProperty({}, 'x', { get: fail, enumerable: true })],
+    [
+      'nested more than',
+      Array.from({ length: 20_000 }).reduce((next) => ({ next }), {}),
+    ],
+    ['threw "no"', new Proxy({}, { ownKeys: fail })],
+  ])('says "%s" before a snapshot fails', async (problem, item) => {
+    const { submit, at } = await createCluster((state) => push(state, item))
     await submit('milk')
-    expect(emitted).toEqual([expect.stringContaining('state.items[0] is a function')])
+    expect(emitted).toEqual([expect.stringContaining(problem)])
+    expect(at(0).lines).toEqual([expect.stringContaining('snapshots will fail')])
   })
 
   test('gives up on a large state, and tells only the log', async () => {
@@ -183,6 +204,14 @@ describe('the state check', () => {
     expect(at(0).lines).toEqual([expect.stringContaining('giving up')])
     expect([log.length, emitted]).toEqual([2, []])
   })
+})
+
+test('an error belongs only to the command that threw it', () => {
+  const { store, events } = createServer(0, (_, text) => void (text as string).length)
+  const errors: unknown[] = []
+  events.on('command', (_index, _ms, thrown) => errors.push(thrown))
+  for (const text of [null, 'milk']) store.apply(toOperation(encode(text, '')), 1)
+  expect(errors).toEqual([expect.any(TypeError), undefined])
 })
 
 describe('after a restart', () => {
@@ -260,6 +289,27 @@ describe('watch', () => {
     expect(await waiting).toMatchObject({ done: true })
     expect(events.eventNames()).toEqual([])
   })
+
+  test.each(['Readable.from', 'the signal', 'the next result'])(
+    '%s ends a pipeline whose client has left',
+    async (how) => {
+      const { results, controller, events, submit } = startWatching(String)
+      const source = { [Symbol.asyncIterator]: () => results }
+      const client = new PassThrough()
+      const piped = pipeline(
+        how === 'Readable.from' ? Readable.from(source) : source,
+        client,
+      )
+      await once(client, 'data')
+      await new Promise(setImmediate)
+      expect(events.eventNames()).toEqual(['change'])
+      client.destroy()
+      if (how === 'the signal') controller.abort()
+      if (how === 'the next result') submit('a')
+      await expect(piped).rejects.toThrow()
+      expect(events.eventNames()).toEqual([])
+    },
+  )
 
   test('a query’s error reaches the loop', async () => {
     await expect(startWatching(() => push).next()).rejects.toThrow(
