@@ -2,8 +2,8 @@
  * Single-server tests for pre-vote (thesis §9.6), CheckQuorum (§6.2) and leadership
  * transfer (§3.10).
  */
-import { wording } from 'tools/harness'
-import { expect, test } from 'vitest'
+import { referenceOnly, wording } from 'tools/harness'
+import { expect, test, vi } from 'vitest'
 import {
   afterCrash,
   configurationOf,
@@ -162,11 +162,13 @@ test('a candidate that times out runs a new pre-vote first (9.6)', () => {
 // CheckQuorum (§6.2).
 
 test('a leader steps down after an election timeout without a quorum (6.2)', () => {
-  const { server, clock } = leaderOf([0, 1, 2])
+  const onChange = vi.fn()
+  const { server, clock } = leaderOf([0, 1, 2], { onChange })
   clock.advance(MAX_TIMEOUT_MS)
   expect(server.report()).toMatchObject({ role: 'Leader', term: 1 })
   clock.advance(HEARTBEAT_MS)
   expect(server.report()).toMatchObject({ role: 'Follower', term: 1, leaderId: null })
+  referenceOnly(() => expect(onChange).toHaveBeenLastCalledWith(server.report()))
   expect(server.submit('x')).toBeNull()
 })
 

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { createDiff, withDifference } from '../src/own/change.ts'
 
@@ -7,6 +8,16 @@ function rebase(old: string, edited: string, current: string): string {
   const diff = createDiff('raft.ts', toFileText(old), toFileText(edited))
   return withDifference(toFileText(current), diff).trimEnd().replaceAll('\n', '|')
 }
+
+test('an edit to the released `becomeFollower` of part 7 still applies', () => {
+  const source = readFileSync(
+    new URL('../../part7/src/raft.ts', import.meta.url),
+    'utf8',
+  )
+  const old = '    if (!wasLeader) return\n    this.leaderId = null\n'
+  const edited = `${old}    mine()\n`
+  expect(withDifference(source, createDiff('raft.ts', old, edited))).toContain(edited)
+})
 
 test('an edit survives every combination of comments around it', () => {
   const comments = ['', '|', " // it's", '|// a', '|/** b */', '|/**| * c| */']

@@ -61,9 +61,23 @@ export class ChangeConflict extends LinkError {
 
 /** @throws ChangeConflict if the diff doesn't apply. */
 export function withDifference(before: string, difference: string): string {
-  const after = difference === '' ? before : tryApplyDiff(before, difference)
+  const after =
+    difference === ''
+      ? before
+      : tryApplyDiff(before, difference) || tryApplyDiff(asReleased(before), difference)
   if (after !== false && after.length <= MAX_FILE_LENGTH) return after
   throw new ChangeConflict(difference)
+}
+
+/**
+ * Links from release 9b35583c and earlier expect part 7's `becomeFollower` to clear
+ * `leaderId` a few lines later. That makes no difference to a run.
+ */
+function asReleased(source: string): string {
+  return source.replace(
+    /^( +)if \(wasLeader\) (this.leaderId = null\n)(.*?if \(!wasLeader\) return\n)/ms,
+    '$3$1$2',
+  )
 }
 
 function tryApplyDiff(before: string, difference: string): string | false {
