@@ -24,7 +24,8 @@ export interface Embedding {
   readonly onRestored: () => void
 }
 
-export type ProblemKind = 'two clusters' | 'wrong address' | 'unstorable state'
+export type ProblemKind =
+  'two clusters' | 'wrong address' | 'unstorable state' | 'deleted log'
 
 /** Undefined stands for the key/value store. */
 export type MachineId = string | undefined

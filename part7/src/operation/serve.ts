@@ -27,6 +27,7 @@ import { assertCompatibleDirectory, createDataDirectory, LOG_FILE } from './fold
 import { createApp } from './http.ts'
 import { StoredIdentity } from './identity.ts'
 import { createHttpServer, toRequestListener } from './listen.ts'
+import { LogMonitor } from './log-monitor.ts'
 import {
   fromRaftMember,
   hostOf,
@@ -113,6 +114,7 @@ export class KeyValueServer {
   private readonly options: ServeOptions
   private readonly tls: ServerTls | null
   private readonly storage: FileStorage
+  private readonly logMonitor: LogMonitor
   private readonly testLog: TestLog
   private readonly raftServer: Server
   /** @internal */
@@ -138,6 +140,7 @@ export class KeyValueServer {
     const { machine, createStore, onFatal = crash } = options.embedding ?? {}
     const clock = clockFor(options)
     this.storage = storage
+    this.logMonitor = new LogMonitor(join(folder, LOG_FILE))
     const identity = new StoredIdentity(folder, (cluster) =>
       logger.info({ cluster }, `is of cluster ${cluster}`),
     )
@@ -168,6 +171,7 @@ export class KeyValueServer {
     const { service, membership } = this
     this.snapshots = new SnapshotControls({
       ...{ consensus, service, storage, logger, clock },
+      whyNoBackup: () => this.logMonitor.findProblem(),
       onUnstorable: (text) => options.embedding?.onProblem('unstorable state', text),
     })
     this.status = new StatusTracker({
@@ -249,6 +253,10 @@ export class KeyValueServer {
     const scheme = this.tls ? 'https' : 'http'
     logger.info({ id, raft, http }, `server ${id} listens at ${scheme}://${http}`)
     this.localMember.start(() => this.isBlocked)
+    this.logMonitor.start((text) => {
+      logger.warn(text)
+      embedding?.onProblem('deleted log', text)
+    })
   }
 
   /** Joins the cluster, retrying as needed. @throws NotDone @throws StartError */
@@ -314,6 +322,7 @@ export class KeyValueServer {
 
   private async close(): Promise<void> {
     this.localMember.stop()
+    this.logMonitor.stop()
     const closed = this.httpListeners.map((listener) => once(listener.close(), 'close'))
     await this.raftServer.stop()
     this.http.closeIdleConnections()

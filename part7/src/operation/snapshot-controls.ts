@@ -16,6 +16,7 @@ interface SnapshotControlsOptions {
   readonly storage: FileStorage
   readonly logger: Logger
   readonly clock: Clock
+  readonly whyNoBackup?: () => string | null
   readonly onUnstorable?: (text: string) => void
 }
 
@@ -43,6 +44,9 @@ export class SnapshotControls {
 
   /** Covers everything applied so far. A snapshot already in progress may not. */
   async open(): Promise<Readable | null> {
+    // A snapshot that fails stops the server, whose memory may hold the only copy.
+    const problem = this.options.whyNoBackup?.()
+    if (problem) throw new HttpError(409, problem)
     const { lastApplied } = this.options.consensus().report()
     for (;;) {
       const lastIndex = await this.take()

@@ -226,6 +226,15 @@ test('a lost disk and another machine are turned away, and a new ID replaces the
   await expectError(at(1).submit(1), /has stopped/, NotDone)
 })
 
+test('a deleted log raises a warning, and a backup leaves the state readable', async () => {
+  const warnings = spyOnWarnings()
+  const { at, options, http } = await startCounters(1)
+  rmSync(options(0).data, { recursive: true })
+  expect((await fetch(`http://${http(0)}/snapshot`)).status).toBe(409)
+  await expect.poll(warnings, POLLING).toEqual([expect.stringContaining('was deleted')])
+  expect(await at(0).read(({ count }) => count)).toBe(1)
+})
+
 test('an edited `apply` raises a warning on every replica, and watchers follow', async () => {
   const warnings = spyOnWarnings()
   const { at, options, ids } = await startCounters(3)

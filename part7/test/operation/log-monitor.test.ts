@@ -1,0 +1,44 @@
+import { cpSync, existsSync, mkdtempSync, renameSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { LogMonitor } from '../../src/operation/log-monitor.ts'
+import { FileStorage } from '../../src/storage.ts'
+
+function replace(file: string) {
+  cpSync(file, `${file}-copy`)
+  renameSync(`${file}-copy`, file)
+}
+
+test.each<[string, (segment: string) => void]>([
+  ['a deleted directory', (file) => rmSync(dirname(file), { recursive: true })],
+  ['a deleted segment', (file) => rmSync(file)],
+  ['a replaced segment', replace],
+])('%s gives one warning, and compaction none', (_, damage) => {
+  vi.useFakeTimers()
+  const directory = mkdtempSync(join(tmpdir(), 'raft-log-'))
+  const file = join(directory, 'raft.log')
+  const storage = new FileStorage(file)
+  onTestFinished(() => {
+    vi.useRealTimers()
+    storage.close()
+    rmSync(directory, { recursive: true, force: true })
+  })
+  const warn = vi.fn()
+  new LogMonitor(file).start(warn)
+  const last = { index: 1, term: 1 }
+  const placed = { index: 1, configuration: { members: [], removed: [] } }
+  for (const step of [
+    () => storage.startLog(last, []),
+    () => storage.beginSnapshot({ ...last, placed }).end(),
+    () => storage.startLog({ ...last, index: 2 }, []),
+  ]) {
+    step()
+    vi.advanceTimersByTime(10_000)
+  }
+  expect(existsSync(file)).toBe(false)
+  expect(warn).not.toHaveBeenCalled()
+  damage(`${file}.2`)
+  vi.advanceTimersByTime(10_000)
+  expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining(file))
+})
