@@ -4,6 +4,7 @@ import { FORMATS, SPECIFIC_FORMATS } from './formats/index.ts'
 import { TEST_BANNER } from './formats/test-framing.ts'
 import { CLOCK, DAY } from './formats/timestamp.ts'
 import type { Fields } from './ndjson.ts'
+import { withoutPayload } from './plain-text.ts'
 
 /** How many lines to sample after the first recognized one, in case a better match follows. */
 const SPECIFIC_SAMPLE_LINES = 200
@@ -50,7 +51,16 @@ export class FormatDetector {
     return this.confirmedFormat !== undefined || this.sampledCount >= sampleSize
   }
 
-  add(text: string, fields: Fields | null): void {
+  /** @param isText whether any JSON in the line is only a payload. */
+  add(text: string, fields: Fields | null, isText = false): void {
+    const { options } = this
+    const isRequested = (format: LogFormat) =>
+      format.isRequested?.(fields, options) && format.recognizes(text, fields, options)
+    if (isText && !FORMATS.some(isRequested)) this.sample(withoutPayload(text), null)
+    else this.sample(text, fields)
+  }
+
+  private sample(text: string, fields: Fields | null): void {
     const { options } = this
     this.bestFormat = FORMATS.find(
       (format) => format === this.bestFormat || format.recognizes(text, fields, options),
@@ -62,6 +72,8 @@ export class FormatDetector {
     if (this.format) this.sampledCount += 1
     if (this.bestFormat?.isRequested?.(fields, options))
       this.confirmedFormat = this.bestFormat
+    // In a JSON log, a command may have these fields too.
+    else if (fields && (fields.test ?? fields.Action) === undefined) return
     else if (TEST_FIELD.test(text) && TIME_FIELD.test(text)) {
       this.confirmedFormat = text.startsWith('data:') ? LIVE_LOG : TEST_LOG
     } else if (

@@ -72,7 +72,7 @@ export class LogStream {
     this.lines.push(line)
     if (this.reader) return
     const { text, fields } = decodeLine(line.bytes)
-    this.detector.add(text, fields)
+    this.detector.add(text, fields, line.isText)
     this.sampleBytes += line.bytes.length
     const maxLines = this.source ? MAX_PROGRAM_SAMPLE_LINES : MAX_SAMPLE_LINES
     const isFull = this.lines.length >= maxLines || this.sampleBytes >= MAX_SAMPLE_BYTES
@@ -125,7 +125,8 @@ export class LogStream {
         options,
         groups,
       )
-      return new FormatReader(origin, format, { ...options, group })
+      const hasPayloads = this.lines.at(-1)?.isText ?? false
+      return new FormatReader(origin, format, { ...options, group, hasPayloads })
     }
     const hasSiblings = options.hasSiblings || source !== undefined
     const events = new NativeEventRouter(origin, runs, format, hasSiblings, onTest)

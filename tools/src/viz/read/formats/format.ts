@@ -56,6 +56,8 @@ export interface FormatOptions {
   readonly pattern?: string | undefined
   /** An earlier pass found that several servers write to the stream. */
   readonly isShared?: boolean
+  /** The stream is a text log, whose JSON holds commands and other payloads. */
+  readonly hasPayloads?: boolean
 }
 
 /** Parses one stream: a file, or one container's lines in a combined log. */

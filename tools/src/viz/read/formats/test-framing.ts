@@ -10,7 +10,7 @@ import type { LogRecord } from './format.ts'
 export const TEST_BANNER = /^(Test\b.*|.*\((?:un)?reliable network\) ?)\.\.\.$/
 const RUN_LINE = /^=== RUN +(\S+)/
 // A result may follow a warning that has no newline. An indented one is a subtest's.
-const RESULT_LINE = /^(?:\S.*?)??--- (PASS|FAIL|SKIP): (\S+)(?: \(([\d.]+)s\))?/
+const RESULT_LINE = /^(?!.*\}$)(?:\S.*?)??--- (PASS|FAIL|SKIP): (\S+)(?: \(([\d.]+)s\))?/
 const PASSED_LINE = /(?:^ ?| {2})\.\.\. Passed\b(?: -- +(?:time +)?([\d.]+))?/
 const CRASH_LINE = /^(?:panic: |fatal error: )/
 /** From `t.Fatal` or `t.Log`. Without -v, Go prints these below the result. */

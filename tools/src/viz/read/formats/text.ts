@@ -1,5 +1,6 @@
 /** Handwritten debug logs: a time, some tags, the server, then free text. */
 import type { Fields } from '../ndjson.ts'
+import { withoutPayload } from '../plain-text.ts'
 import { MAX_MESSAGE_LENGTH } from './event-words.ts'
 import { FieldMapper } from './field-mapper.ts'
 import type { LogFormat } from './format.ts'
@@ -36,11 +37,11 @@ const SERVER_PATTERNS: readonly RegExp[] = [
   /(?<!\w|(?:term|index|to|from|for|by) )[[({<][ #]?(\d{1,3})(?:[\])}>]|(?=[ :|,/@-]+[a-z]))/i,
   /^(?:\S+\.go:\d+: )?(\d{1,2})(?::| (?=[a-z]))/i,
 ]
-const RAFT_WORDS =
+export const RAFT_WORDS =
   /\b(?:term|T\d+)\b|leader|candidate|follower|election|vot(?:e|ing)|heartbeat|append|commit/i
 const ROLE_OR_TERM = /\b(?:term|T\d+|leader|candidate|follower)\b/i
 
-function splitTime(line: string): [Timestamp | undefined, string] {
+export function splitTime(line: string): [Timestamp | undefined, string] {
   for (const [expression, convert] of TIME_FORMATS) {
     const match = expression.exec(line.slice(0, MAX_MESSAGE_LENGTH))
     const time = match && convert(match[1] ?? '')
@@ -92,6 +93,22 @@ function splitLine(time: Timestamp | undefined, rest: string): SplitLine {
   }
 }
 
+/** Any time or server in such a line is the payload's. */
+function isOnlyPayload(line: string): boolean {
+  const head = withoutPayload(line)
+  return head !== line && !splitTime(head)[0] && !splitLine(undefined, head).server
+}
+
+/** A payload's sentences are a user's. Single words stay, since a logger may add fields. */
+function withoutQuotedText(line: string): string {
+  const head = withoutPayload(line)
+  const payload = line.slice(head.length, MAX_MESSAGE_LENGTH)
+  return (
+    head +
+    payload.replace(/"[^"]*"?|'[^']*'?/g, (text) => (text.includes(' ') ? '""' : text))
+  )
+}
+
 export const text: LogFormat = {
   name: 'text',
   isProse: true,
@@ -115,11 +132,18 @@ export const text: LogFormat = {
         const frame = framing.parse(line)
         if (frame?.event === 'test-start') prose = new ProseReader()
         if (frame) return frame
-        const { time, server, msg, prefix, context } =
+        if (options.hasPayloads && isOnlyPayload(line))
+          return { event: 'other', msg: line }
+        const whole =
           (fields && splitFields(fields, mapper)) ?? splitLine(...splitTime(line))
-        if (server === undefined) return { ...time, event: 'other', msg }
+        const own = options.hasPayloads ? withoutQuotedText(line) : line
+        const { time, server, msg, prefix, context } =
+          own === line ? whole : splitLine(...splitTime(own))
+        if (server === undefined) return { ...time, event: 'other', msg: whole.msg }
         const stated = statedRole(...(context ?? ['', msg]))
-        return toRecord(prose.read(msg, { ...time, server }, stated, prefix))
+        return toRecord(
+          prose.read(msg, { ...time, server, msg: whole.msg }, stated, prefix),
+        )
       },
       notes: () => [PROSE_NOTE],
     }

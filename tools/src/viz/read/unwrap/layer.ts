@@ -28,6 +28,8 @@ export interface InputLine {
   readonly bytes: Buffer
   /** Starts at 1. */
   readonly number: number
+  /** It's from a text log, so any JSON in it says nothing about the format. */
+  isText?: boolean
   readonly time?: WrapperTime | undefined
 }
 

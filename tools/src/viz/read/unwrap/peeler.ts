@@ -1,9 +1,10 @@
 /** Finds the wrappers around one line, however they are nested. */
 import { SPECIFIC_FORMATS } from '../formats/index.ts'
 import { parseJsonText } from '../ndjson.ts'
-import { plainText } from '../plain-text.ts'
+import { plainText, withoutPayload } from '../plain-text.ts'
 import { hasLoggerHeader, startsWithMessage } from './embedded.ts'
 import type { Layer, LineSource } from './layer.ts'
+import type { PayloadSurvey } from './payloads.ts'
 import { type Envelope, type InputState, WRAPPERS } from './wrappers.ts'
 
 /** A line, with what all of its wrappers say. Inner wrappers know best. */
@@ -32,9 +33,11 @@ export class Peeler {
   private readonly states = new Map<string, InputState>()
   private readonly confirmedKeys = new Set<string>()
   private readonly matchesPattern: (text: string) => boolean
+  private readonly survey: PayloadSurvey
 
   /** @param matchesPattern whether the user's --pattern describes a line as it is. */
-  constructor(matchesPattern: (text: string) => boolean) {
+  constructor(matchesPattern: (text: string) => boolean, survey: PayloadSurvey) {
+    this.survey = survey
     this.matchesPattern = matchesPattern
   }
 
@@ -69,10 +72,14 @@ export class Peeler {
   private peelPrefix(line: Peeled): Peeled[] {
     const { text, kinds } = line
     const state = this.stateOf(kinds)
+    const hasPayloads = this.survey.hasPayloads(line.stream, text)
+    const head = hasPayloads ? withoutPayload(text) : text
+    const isProof = (inner: Peeled) =>
+      hasPayloads ? this.isLogLineWithoutPayload(inner, kinds) : isLogLine(inner)
     for (const { kind, pattern, needsProof, after, isContainer, read } of PREFIXES) {
       if (kinds.includes(`<${kind}>`) || (after && !kinds.endsWith(`<${after}>`)))
         continue
-      const match = pattern.exec(text, state)
+      const match = pattern.exec(head, state)
       if (!match) continue
       const rest = text.slice(match[0].length)
       // The user's pattern may describe the prefix itself, but rarely a container's.
@@ -86,12 +93,20 @@ export class Peeler {
       const peeled = this.descend(inner)
       const prefixKey = needsProof === 'once' ? inner.kinds : inner.kinds + inner.stream
       if (!needsProof || this.confirmedKeys.has(prefixKey)) return peeled
-      if (this.confirmedKeys.size >= MAX_CONFIRMED_KEYS || !peeled.some(isLogLine))
+      if (this.confirmedKeys.size >= MAX_CONFIRMED_KEYS || !peeled.some(isProof))
         continue
       this.confirmedKeys.add(prefixKey)
       return peeled
     }
     return [line]
+  }
+
+  private isLogLineWithoutPayload(line: Peeled, outerKinds: string): boolean {
+    const { text, kinds, source } = line
+    if (kinds.endsWith('<syslog>') && this.survey.isOtherProcess(source?.pid))
+      return isLogLine(line)
+    if (kinds.includes('<envelope>', outerKinds.length)) return false
+    return isLogLine({ ...line, text: withoutPayload(text) })
   }
 }
 

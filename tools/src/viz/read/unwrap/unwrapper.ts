@@ -3,6 +3,7 @@ import { MAX_LINE_BYTES, OVERSIZED_LINE } from '../../../cli/lines.ts'
 import { groupBy } from '../group-by.ts'
 import { plainText } from '../plain-text.ts'
 import { type InputLine, type LineSource, sourceOfPath } from './layer.ts'
+import { PayloadSurvey } from './payloads.ts'
 import { type Peeled, Peeler } from './peeler.ts'
 import { createRecordReader, type RecordReader } from './records.ts'
 import { LineUnwrapper } from './terminal-wraps.ts'
@@ -33,6 +34,7 @@ interface Fragments {
 }
 
 export class Unwrapper {
+  private readonly survey = new PayloadSurvey()
   private readonly peeler: Peeler
   /** Null once the survey is over. */
   private sample: InputLine[] | null = []
@@ -48,7 +50,7 @@ export class Unwrapper {
   private readonly sharedStreams = new Set<string>()
 
   constructor(matchesPattern: (text: string) => boolean) {
-    this.peeler = new Peeler(matchesPattern)
+    this.peeler = new Peeler(matchesPattern, this.survey)
   }
 
   take(lines: InputLine[]): UnwrappedLine[] {
@@ -84,16 +86,25 @@ export class Unwrapper {
       return this.recordReader !== null
     })
     const lines = this.toRecords(sample.slice(Math.max(0, start)))
-    // This trial run teaches the peeler the prefixes that only a later line proves.
-    const { outermost } = this
-    const trial = this.unwrap(lines)
-    this.outermost = outermost
+    // The first trial run finds the text logs. The second teaches the peeler the prefixes
+    // that only a later line proves.
+    this.tryUnwrapping(lines)
+    this.survey.endSample()
+    const trial = this.tryUnwrapping(lines)
     // If the times don't tell, a last line that is left incomplete does.
     this.isNewestFirst = (timeDirection(trial) || -this.fragments.size) < 0
     this.fragments.clear()
     this.terminalWraps = LineUnwrapper.forSample(trial)
     for (const stream of multiProcessStreams(trial)) this.sharedStreams.add(stream)
     return this.unwrap(lines)
+  }
+
+  private tryUnwrapping(lines: readonly InputLine[]): UnwrappedLine[] {
+    const { outermost } = this
+    this.fragments.clear()
+    const trial = this.unwrap(lines)
+    this.outermost = outermost
+    return trial
   }
 
   private toRecords(lines: InputLine[]): InputLine[] {
@@ -123,6 +134,11 @@ export class Unwrapper {
         if (peeled.kinds === '' && bytes[0] === OPENING_BRACE && text.endsWith('}'))
           this.bareJsonPrefix = Buffer.from(bytes.subarray(0, KEY_BYTES))
       }
+    }
+    for (const line of output) {
+      const { stream = '', bytes } = line
+      line.isText = this.survey.hasPayloads(stream)
+      this.survey.add(stream, bytes)
     }
     return output
   }
