@@ -13,7 +13,7 @@ import { readText } from '../cli/read-text.ts'
 import { translatorFor } from '../exercise/upgrade.ts'
 import { findSource, listFilesRecursively } from '../parts/files.ts'
 import { listEntries } from './students.ts'
-import { SOURCE_FILE, type Submission } from './submissions.ts'
+import { isSourceFile, type Submission } from './submissions.ts'
 
 /** How many levels of `src` are copied. */
 const MAX_DEPTH = 4
@@ -48,7 +48,7 @@ function* filesBelow(dir: string, folder: string | null): Generator<[string, str
     const own = folders.filter((name) => !FOREIGN_FOLDER.test(name))
     if (path.split(sep).length < MAX_DEPTH)
       paths.push(...own.map((name) => join(path, name)))
-    for (const name of files.filter((each) => SOURCE_FILE.test(each)))
+    for (const name of files.filter(isSourceFile))
       yield [join(path, name), join(folder, path, name)]
   }
 }

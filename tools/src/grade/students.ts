@@ -10,8 +10,10 @@ export interface Entries {
 export interface Upload {
   /** Its name in the directory. */
   readonly file: string
-  /** The name that the student gave it. */
+  /** The name that the student gave it, unless they chose `suffixedName` themselves. */
   readonly name: string
+  /** Its name in Canvas, if that ends like the names that Canvas makes unique. */
+  readonly suffixedName?: string
 }
 
 export interface Student {
@@ -23,10 +25,17 @@ export interface Student {
 /** What package managers, archivers and editors leave behind. */
 const CLUTTER = /^(\.|node_modules$|__MACOSX$)/
 const ARCHIVE = /(\.tar)?\.(zip|tar|tgz|gz|bz2|xz|zst|7z|rar)$/i
-/** Canvas writes NAME_[LATE_]USER_UPLOAD_FILE, or NAME_USER_text.html for typed text. */
-const CANVAS_FILE = /^(.+?)_(?:late_)?(\d+)_(?:(\d+)_(.+)|(?:text|link)\.html)$/i
-/** Canvas adds this to a name that the student has used before, for any assignment. */
-const CANVAS_SUFFIX = /-\d+(?=\.[^.]+$)/
+/**
+ * Canvas writes NAME_[LATE_]USER_UPLOAD_FILE, or NAME_USER_text.html for typed text. With
+ * anonymous grading, [LATE_]anon_ID stands for everything up to the user.
+ */
+const CANVAS_FILE =
+  /^(?:(?:late_)?(anon_[a-z\d]{5})|(.+?)_(?:late_)?(\d+))_(?:(\d+)_(.+)|(?:text|link)\.html)$/i
+/** Canvas adds a number or a UUID to a name that the student has used in any assignment. */
+const CANVAS_SUFFIX = /-(?:\d+|[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12})(?=(?:\.\w+)+$)/
+/** As in marks_2026_12_31.csv, a date can pass for USER_UPLOAD_FILE. */
+const DATE =
+  /^(?:20\d\d_\d\d?_|\d\d?_\d\d?_(?:20)?\d\d(?!\d)|20\d\d[01]\d[0-3]\d_\d{1,6}_)/
 
 /** The names in a directory, sorted, without clutter. Symbolic links are followed. */
 export function listEntries(dir: string): Entries {
@@ -55,7 +64,7 @@ export function listStudents(entries: Entries): {
   const { folders } = entries
   const archives = unopenedArchives(entries)
   const files = entries.files.filter((f) => !ARCHIVE.test(f) || archives.includes(f))
-  const others = files.filter((file) => !CANVAS_FILE.test(file))
+  const others = files.filter((file) => !parseCanvasName(file))
   const students = [
     ...folders.map((name) => ({ name, uploads: null })),
     ...canvasStudents(files, folders),
@@ -69,16 +78,24 @@ export function listStudents(entries: Entries): {
   }
 }
 
+function parseCanvasName(
+  file: string,
+): { student: string; user: string; id: number; upload: Upload } | null {
+  const [, anonymous, student = anonymous, user = 'files', id = 0, suffixedName = file] =
+    CANVAS_FILE.exec(file) ?? []
+  const isDated = id !== 0 && DATE.test(`${user}_${id}_${suffixedName}`)
+  if (!student || (isDated && !/\.[cm]?[jt]s$/.test(file))) return null
+  const name = suffixedName.replace(CANVAS_SUFFIX, '')
+  const upload = { file, name, ...(name !== suffixedName && { suffixedName }) }
+  return { student, user, id: Number(id), upload }
+}
+
 function canvasStudents(
   files: readonly string[],
   folders: readonly string[],
 ): Student[] {
   const uploads = files
-    .flatMap((file) => {
-      const [, student, user, id = 0, name = file] = CANVAS_FILE.exec(file) ?? []
-      const original = name.replace(CANVAS_SUFFIX, '')
-      return student ? [{ student, user, id: Number(id), file, name: original }] : []
-    })
+    .flatMap((file) => parseCanvasName(file) ?? [])
     .sort((a, b) => b.id - a.id)
   const users = [...new Map(uploads.map((u) => [`${u.student}_${u.user}`, u]))]
   const names = [...folders, ...users.map(([, { student }]) => student)]
@@ -86,7 +103,7 @@ function canvasStudents(
     name: names.filter((name) => name === student).length > 1 ? nameWithId : student,
     uploads: uploads
       .filter((upload) => upload.student === student && upload.user === user)
-      .map(({ file, name }) => ({ file, name })),
+      .map(({ upload }) => upload),
   }))
 }
 

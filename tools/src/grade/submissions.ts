@@ -1,6 +1,6 @@
 /** Finds the code to mark among whatever a student handed in. */
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs'
-import { basename, dirname, join, sep } from 'node:path'
+import { basename, dirname, join, parse, sep } from 'node:path'
 import { UsageError } from '../cli/exit.ts'
 import type { Caveats } from './mark.ts'
 import { listEntries, type Student, type Upload, unopenedArchives } from './students.ts'
@@ -167,23 +167,31 @@ function versionsOf(
 ): Map<string, string[]> {
   const isImported = (name: string) =>
     uploads.some(({ file }) => imports(join(dir, folder, file), name))
-  const guess = (name: string) => {
+  const guess = ({ name, suffixedName }: Upload) => {
+    // Beside stage-1-1.ts, a file called stage-1.ts may be stage.ts after all.
+    const isTaken = uploads.some((other) => other.name === suffixedName)
+    if (suffixedName && isImported(suffixedName) && !(isTaken && isImported(name)))
+      return suffixedName
     const original = files.includes(name) ? undefined : lookalikeOf(name, files)
     return original && !isImported(name) ? original : name
   }
   const versions = new Map<string, string[]>()
-  const named = uploads.map((upload) => ({ ...upload, original: guess(upload.name) }))
-  const isGuess = ({ name, original }: (typeof named)[number]) =>
-    Number(name !== original)
+  const named = uploads.map((upload) => ({ ...upload, original: guess(upload) }))
+  const isGuess = ({ name, suffixedName, original }: (typeof named)[number]) =>
+    Number(original !== name && original !== suffixedName)
   for (const { file, original } of named.sort((a, b) => isGuess(a) - isGuess(b))) {
-    if (!SOURCE_FILE.test(original)) continue
+    if (!isSourceFile(original)) continue
     versions.set(original, [...(versions.get(original) ?? []), join(folder, file)])
   }
   return versions
 }
 
-/** The files that code can import. */
-export const SOURCE_FILE = /\.([cm]?[jt]s|json)$/
+/** Whether code can import it. Project settings in `src` would override the exercise's. */
+export function isSourceFile(name: string): boolean {
+  return (
+    /\.([cm]?[jt]s|json)$/.test(name) && !/^([jt]sconfig|package)\.json$/i.test(name)
+  )
+}
 
 function lookalikeOf(name: string, files: readonly string[]): string | undefined {
   if (!/(?<!\.test|\.spec|\.d)\.ts$/.test(name)) return undefined
@@ -199,8 +207,9 @@ function lookalikeOf(name: string, files: readonly string[]): string | undefined
 }
 
 function imports(path: string, name: string): boolean {
-  if (!SOURCE_FILE.test(path) || statSync(path).size > MAX_SEARCHED_BYTES) return false
-  return readFileSync(path, 'utf8').includes(`./${basename(name, '.ts')}`)
+  if (!isSourceFile(path) || statSync(path).size > MAX_SEARCHED_BYTES) return false
+  const text = readFileSync(path, 'utf8')
+  return [...`.'"\``].some((end) => text.includes(`./${parse(name).name}${end}`))
 }
 
 /** Prefers a whole copy to stray files, then an exercise to what is in or around it. */

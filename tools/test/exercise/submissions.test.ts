@@ -98,6 +98,7 @@ test('a symbolic link to a copy is not another copy', () => {
 })
 
 test('every student gets a row, and other files are reported', () => {
+  const others = ['marks.csv', 'marks_2027_01_15.csv', 'old_marks_1_15_2027_v2.xlsx']
   const files = [
     ...[
       'lee_1_10_raft.ts',
@@ -105,21 +106,27 @@ test('every student gets a row, and other files are reported', () => {
       'kim_3_text.html',
       'ray_4_12_x.pdf',
     ],
-    ...['sam.zip', 'ray.zip', 'marks.csv'],
+    ...['anon_x7Kq2_13_raft.ts', 'LATE_anon_40213_14_raft.ts', 'anon_X7kq2_link.html'],
+    ...['sam.zip', 'ray.zip', 'tom_2026_15_raft.ts', ...others],
   ]
   const { students, strays } = listStudents({ folders: ['ray'], files })
   expect(students.map(({ name }) => name).join()).toBe(
-    'kim,lee_1,lee_2,ray,ray_4,sam.zip',
+    'anon_40213,anon_x7Kq2,anon_X7kq2,kim,lee_1,lee_2,ray,ray_4,sam.zip,tom',
   )
-  expect(strays).toEqual(['marks.csv'])
+  expect(strays).toEqual(others)
 })
 
 test('a Canvas download gives back each student’s files', () => {
   const name = fc.stringMatching(/^[a-zé]{1,8}(_[a-z]{1,3})?$/)
-  const upload = fc.tuple(name, fc.constantFrom('', 'LATE_', 'late_'), name, fc.nat(3))
+  const upload = fc.tuple(
+    name,
+    fc.constantFrom('', 'LATE_', 'late_'),
+    name,
+    fc.oneof(fc.nat(3), fc.uuid()),
+  )
   const property = fc.property(upload, ([student, late, stem, attempt]) => {
     const file = `${student}_${late}12_345_${stem}${attempt ? `-${attempt}` : ''}.ts`
-    expect(listStudents({ folders: [], files: [file] }).students).toEqual([
+    expect(listStudents({ folders: [], files: [file] }).students).toMatchObject([
       { name: student, uploads: [{ file, name: `${stem}.ts` }] },
     ])
   })
@@ -134,6 +141,27 @@ test('the newest upload is marked, with no other student’s files', () => {
   copySources(dir, submission, exercise)
   expect(listFilesRecursively(exercise)).toEqual(['src/raft.ts', 'src/util.ts'])
   expect(readFileSync(join(exercise, 'src/raft.ts'), 'utf8')).toBe('a_1_10_raft-1.ts')
+})
+
+test.each([
+  ["'./step-1.ts' './step-2'", 'step-1.ts|step-2-1.ts', 'step-1.ts|step-2.ts'],
+  ["'./step.ts' './step-10.js'", 'step-1.ts|step-10.ts', 'step.ts|step-10.ts'],
+  ["'./step.ts' './step-1.ts'", 'step-1.ts|step-1-1.ts', 'step.ts|step-1.ts'],
+  ["'./step.util.ts'", 'step-1.util.ts|tsconfig-1.json', 'step.util.ts'],
+])('with imports of %s, the uploads %s are %s', (imports, uploaded, names) => {
+  const files = uploaded.split('|').map((file) => `a_1_8_${file}`)
+  const found = findIn(folderWith(`a_1_9_raft-1.ts=${imports}|${files.join('|')}`))
+  expect(Object.fromEntries(found.files)).toEqual({
+    'raft.ts': 'a_1_9_raft-1.ts',
+    ...Object.fromEntries(names.split('|').map((name, i) => [name, files[i]])),
+  })
+})
+
+test('a student’s project settings are left out', () => {
+  const files = 'raft.ts|tsconfig.json|package.json|lib/tsconfig.json|lib/timing.json'
+  const [dir, exercise] = [folderWith(files, 'a'), newFolderPath('part6')]
+  copySources(dir, findIn(dir), exercise)
+  expect(listFilesRecursively(exercise)).toEqual(['src/lib/timing.json', 'src/raft.ts'])
 })
 
 test('a solution beside loose files supplies none of the missing ones', () => {
