@@ -196,7 +196,7 @@ export async function toReply<T>(
   return { outcome: 'not done', reason, leader: null, isFinal: true }
 }
 
-function parseJson(text: string): Record<string, unknown> | null {
+export function parseJson(text: string): Record<string, unknown> | null {
   try {
     return JSON.parse(text)
   } catch {

@@ -37,7 +37,7 @@ export class LogMonitor {
     if (!this.isLogGone()) return null
     return (
       `${this.file} was deleted, moved or replaced, so this server will lose its data ` +
-      'when it stops, which its next snapshot may force. Stop writing, and read the ' +
+      'when it stops. Its next snapshot may stop it, so stop writing, and read the ' +
       'data out now. See "A deleted log" in docs/running.md'
     )
   }
