@@ -81,6 +81,7 @@ export function listStudents(entries: Entries): {
 function parseCanvasName(
   file: string,
 ): { student: string; user: string; id: number; upload: Upload } | null {
+  // An anonymous student has no user ID. Beside a folder anon_ID, the row is anon_ID_files.
   const [, anonymous, student = anonymous, user = 'files', id = 0, suffixedName = file] =
     CANVAS_FILE.exec(file) ?? []
   const isDated = id !== 0 && DATE.test(`${user}_${id}_${suffixedName}`)

@@ -169,8 +169,8 @@ function versionsOf(
     uploads.some(({ file }) => imports(join(dir, folder, file), name))
   const guess = ({ name, suffixedName }: Upload) => {
     // Beside stage-1-1.ts, a file called stage-1.ts may be stage.ts after all.
-    const isTaken = uploads.some((other) => other.name === suffixedName)
-    if (suffixedName && isImported(suffixedName) && !(isTaken && isImported(name)))
+    const isTaken = () => uploads.some((other) => other.name === suffixedName)
+    if (suffixedName && isImported(suffixedName) && !(isTaken() && isImported(name)))
       return suffixedName
     const original = files.includes(name) ? undefined : lookalikeOf(name, files)
     return original && !isImported(name) ? original : name

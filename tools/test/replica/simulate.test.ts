@@ -163,7 +163,7 @@ test('timers may notify, throw and repeat, and none outlives the run', async () 
   )
   expect(notify.mock.calls.length).toBeGreaterThan(0)
   notify.mockClear()
-  await sleep(5)
+  await new Promise(setImmediate)
   expect(notify.mock.calls.length).toBe(0)
 })
 

@@ -5,12 +5,13 @@
  * go on that test's page. A panic or a `FAIL` that no test accounts for gets a page of
  * its own.
  */
+import { withoutPayload } from '../plain-text.ts'
 import type { LogRecord } from './format.ts'
 
 export const TEST_BANNER = /^(Test\b.*|.*\((?:un)?reliable network\) ?)\.\.\.$/
 const RUN_LINE = /^=== RUN +(\S+)/
 // A result may follow a warning that has no newline. An indented one is a subtest's.
-const RESULT_LINE = /^(?!.*\}$)(?:\S.*?)??--- (PASS|FAIL|SKIP): (\S+)(?: \(([\d.]+)s\))?/
+const RESULT_LINE = /^(?:\S.*?)??--- (PASS|FAIL|SKIP): (\S+)(?: \(([\d.]+)s\))?/
 const PASSED_LINE = /(?:^ ?| {2})\.\.\. Passed\b(?: -- +(?:time +)?([\d.]+))?/
 const CRASH_LINE = /^(?:panic: |fatal error: )/
 /** From `t.Fatal` or `t.Log`. Without -v, Go prints these below the result. */
@@ -78,7 +79,7 @@ export class TestFraming {
       const failure = EXIT_LINE.test(msg) ? this.onExit(msg) : null
       return failure ?? { event: 'other', msg, isStartup: false }
     }
-    const [, result, goName, seconds] = RESULT_LINE.exec(msg) ?? []
+    const [, result, goName, seconds] = RESULT_LINE.exec(withoutPayload(msg)) ?? []
     if (result === 'FAIL') return this.onFailure(msg, goName, Number(seconds))
     if (result && this.openedBy)
       return this.end(result === 'PASS' ? 'pass' : 'skip', msg)

@@ -36,7 +36,7 @@ interface Fragments {
 export class Unwrapper {
   private readonly survey = new PayloadSurvey()
   private readonly peeler: Peeler
-  /** Null once the survey is over. */
+  /** Null once the sampling is over. */
   private sample: InputLine[] | null = []
   private sampleBytes = 0
   private recordReader: RecordReader | null = null
