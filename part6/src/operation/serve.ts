@@ -54,7 +54,7 @@ export async function startServer(options: ServeOptions): Promise<KeyValueServer
   const { folder } = options
   const server = await orStartError(() => {
     assertCompatibleDirectory(folder, 6)
-    createDataDirectory(folder)
+    createDataDirectory(folder, (text) => options.logger.warn(text))
     return new KeyValueServer(options, new FileStorage(join(folder, LOG_FILE)))
   })
   await server.start()

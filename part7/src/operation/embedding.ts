@@ -25,7 +25,11 @@ export interface Embedding {
 }
 
 export type ProblemKind =
-  'two clusters' | 'wrong address' | 'unstorable state' | 'deleted log'
+  | 'two clusters'
+  | 'wrong address'
+  | 'unstorable state'
+  | 'deleted log'
+  | 'unsynced directory'
 
 /** Undefined stands for the key/value store. */
 export type MachineId = string | undefined

@@ -80,7 +80,10 @@ export async function startServer(options: ServeOptions): Promise<KeyValueServer
     assertNoUnfinishedRestore(folder)
     new StoredIdentity(folder).mustRun(embedding?.machine)
     assertCompatibleDirectory(folder, 7)
-    createDataDirectory(folder)
+    createDataDirectory(folder, (text) => {
+      logger.warn(text)
+      embedding?.onProblem('unsynced directory', text)
+    })
     const storage = new FileStorage(join(folder, LOG_FILE), clockFor(options).setTimeout)
     try {
       return new KeyValueServer(options, storage, tls)

@@ -31,7 +31,9 @@ test.each(['compose.yaml', 'kubernetes.yaml'])(
   },
 )
 
-test.each([
+const testWithShell = test.skipIf(process.platform === 'win32')
+
+testWithShell.each([
   [{ ID_2: '3' }, '--id 1 --data'],
   [{ ID_2: '3' }, ',1=raft-1.raft:7000/8000,3=raft-2.raft'],
   [

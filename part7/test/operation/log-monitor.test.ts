@@ -10,11 +10,12 @@ function replace(file: string) {
   renameSync(`${file}-copy`, file)
 }
 
-test.each<[string, (segment: string) => void]>([
+test.for<[string, (segment: string) => void]>([
   ['a deleted directory', (file) => rmSync(dirname(file), { recursive: true })],
   ['a deleted segment', (file) => rmSync(file)],
   ['a replaced segment', replace],
-])('%s gives one warning, and compaction none', (_, damage) => {
+])('%s gives one warning, and compaction none', ([, damage], { skip }) => {
+  skip(process.platform === 'win32' && damage === replace, 'cannot replace an open file')
   vi.useFakeTimers()
   const directory = mkdtempSync(join(tmpdir(), 'raft-log-'))
   const file = join(directory, 'raft.log')

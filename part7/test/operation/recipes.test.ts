@@ -10,7 +10,9 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { describe, expect, onTestFinished, test } from 'vitest'
+import { beforeEach, describe, expect, onTestFinished, test } from 'vitest'
+
+beforeEach(({ skip }) => skip(process.platform === 'win32', 'needs bash'))
 
 function read(path: string): string {
   return readFileSync(join(import.meta.dirname, path), 'utf8')

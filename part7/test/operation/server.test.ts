@@ -422,7 +422,8 @@ test('a peer that vanished during a handshake is reached when it returns', {
   await eventually(() => expect(follower.consensus.report().leaderId).toBe(0))
 })
 
-test('peers may have any address that gRPC accepts', async () => {
+test('peers may have any address that gRPC accepts', async ({ skip }) => {
+  skip(process.platform === 'win32', 'needs Unix sockets')
   const directory = mkdtempSync(join(tmpdir(), 'raft-sockets-'))
   onTestFinished(() => rmSync(directory, { recursive: true }))
   const timing = { electionTimeout: [60_000, 60_000] as const }

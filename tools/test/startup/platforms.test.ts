@@ -1,6 +1,6 @@
 // @module-tag slow
 // @module-tag real-time
-/** Simulates what Windows and Alpine lack, in every process that a command starts. */
+/** Simulates what some systems lack, in every process that a command starts. */
 import { readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
@@ -33,7 +33,11 @@ function preloadEnv(code: string): Record<string, string> {
 }
 
 describe.each([
-  ['Windows', failDirectorySync('EPERM'), /^error: cannot fsync the directory .*WSL.*$/],
+  [
+    'a network disk',
+    failDirectorySync('EPERM'),
+    /^error: cannot fsync the directory .*local disk$/,
+  ],
   ['Alpine', NO_LOCK_ADDON, /^error: file locks are unavailable.*glibc.*$/],
   ['a failing disk', failDirectorySync('EIO'), /^error: EIO: fsync$/],
 ])('on %s', { timeout: TIMEOUT_MS }, (_, code, message) => {
@@ -66,6 +70,45 @@ describe.each([
     )
     expect(stderr).toMatch(message)
     expect(exitCode).toBe(2)
+  })
+})
+
+describe('on Windows', { timeout: TIMEOUT_MS }, () => {
+  /** Only platform.ts takes this for Windows, so that the native addons still load. */
+  async function startReplica(code: string) {
+    const [cluster, data] = [
+      `0=127.0.0.1:${(await freePorts(2)).join('/')}`,
+      join(tempDirectory(), 'a/b'),
+    ]
+    const windows = `{
+      const { platform } = process
+      const get = () => new Error().stack.split('\\n')[2].includes('/src/platform.ts') ? 'win32' : platform
+      Object.defineProperty(process, 'platform', { get })
+      const { openSync } = fs
+      fs.openSync = (path, flags, mode) =>
+        openSync(path, flags === 'r+' && fs.statSync(path).isDirectory() ? 'r' : flags, mode)
+    }`
+    const program = `
+      import { startReplica } from './tools/src/replica/index.ts'
+      const machine = { name: 'echo', initial: {}, apply: (_, text) => text }
+      const replica = await startReplica(machine, ${JSON.stringify({ id: 0, cluster, data })})
+      console.log(await replica.submit('applied'))
+      await replica.stop()`
+    const node = [process.execPath, '--import=tsx', '--input-type=module']
+    return run([...node, '-e', program], preloadEnv(windows + failDirectorySync(code)))
+  }
+
+  test('a replica that may not sync its directory warns once, and carries on', async () => {
+    const { exitCode, stdout, stderr } = await startReplica('EPERM')
+    expect(stderr.match(/RaftWarning.*cannot fsync the directory/g)).toHaveLength(1)
+    expect({ exitCode, stdout }).toEqual({ exitCode: 0, stdout: 'applied' })
+  })
+
+  test('a failing disk still stops it', async () => {
+    expect(await startReplica('EIO')).toMatchObject({
+      exitCode: 1,
+      stderr: expect.stringContaining('EIO: fsync'),
+    })
   })
 })
 
