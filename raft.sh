@@ -12,9 +12,10 @@ if [[ $part != *[/.]* && ! -f $root/$part/src/operation/main.ts ]]; then
   echo "$usage" >&2
   exit 2
 fi
-sh "$root/scripts/install.sh" || exit
-launcher=("$root/tools/bin/start.js")
-if [[ $part == *[/.]* ]]; then part=$(node "$root/tools/bin/find-program.js" "$part") || exit; fi
+. "$root/scripts/require-node.sh"
+run=$root/scripts/run.cjs
+launcher=("$run" "$root/tools/bin/start.js")
+if [[ $part == *[/.]* ]]; then part=$(node "$run" tools/bin/find-program.js "$part") || exit; fi
 if [[ $part == */* ]]; then launcher+=(--learner "$part"); fi
 # Under load, a request lives for about 50 ms. A larger young generation lets its objects
 # die before they are promoted to the old generation, which costs more to collect.

@@ -58,8 +58,10 @@ async function renderPage(): Promise<string> {
     const file = / (\S+\.ts)$/.exec(script)?.[1]
     if (file && hasHelp(file)) tools.push({ name: `npm run ${name}`, file })
     // A retired script only prints its new name.
-    else if (!script.startsWith("sh -c 'echo")) {
-      const command = script.replace('sh scripts/run.sh ', '').replaceAll('|', '\\|')
+    else if (!script.startsWith('node -e')) {
+      const command = script
+        .replace(/(^node )?scripts\/run\.cjs (&& )?/, '')
+        .replaceAll('|', '\\|')
       otherRows.push(`| \`npm run ${name}\` | \`${command}\` |`)
     }
   }

@@ -1,21 +1,23 @@
 // @module-tag slow
 // @module-tag real-time
 /**
- * Tests scripts/install.sh and scripts/run.sh in a minimal directory, with a fake npx
- * that prints its arguments.
+ * Tests the launcher, the installer and their shell wrappers in a minimal directory, with a
+ * fake npx that prints its arguments.
  */
 import {
   cpSync,
+  existsSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
   rmSync,
+  symlinkSync,
   writeFileSync,
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { execaSync } from 'execa'
+import { execa, execaSync } from 'execa'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 
 const ROOT = join(import.meta.dirname, '../..')
@@ -26,11 +28,18 @@ let folder: string
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'raft install '))
   mkdirSync(join(folder, 'bin'))
-  fakeCommand('node', 'echo v20.19.0')
+  fakeNode('v20.19.0')
   fakeCommand('npx', 'echo "npx $*" >&2')
-  for (const name of ['install.sh', 'run.sh']) {
+  for (const name of [
+    'install.sh',
+    'run.sh',
+    'require-node.sh',
+    'run.cjs',
+    'install.cjs',
+  ]) {
     cpSync(join(ROOT, 'scripts', name), join(folder, 'scripts', name))
   }
+  cpSync(join(ROOT, 'package.json'), join(folder, 'package.json'))
   for (const name of ['a', 'b']) {
     const store = `node_modules/.pnpm/${name}@1/node_modules/${name}`
     mkdirSync(join(folder, store), { recursive: true })
@@ -44,6 +53,16 @@ afterEach(() => rmSync(folder, { recursive: true }))
 function fakeCommand(name: string, script: string): void {
   const options = { mode: 0o755 }
   writeFileSync(join(folder, 'bin', name), `#!/bin/sh\n${script}\n`, options)
+}
+
+/** The real Node, which claims to be this version. */
+function fakeNode(version: string): void {
+  writeFileSync(
+    join(folder, 'version.cjs'),
+    `Object.defineProperty(process, 'version', { value: '${version}' })
+    Object.defineProperty(process.versions, 'node', { value: '${version.slice(1)}' })`,
+  )
+  fakeCommand('node', `exec "${process.execPath}" -r ./version.cjs "$@"`)
 }
 
 function sh(name: string, ...args: string[]) {
@@ -89,6 +108,24 @@ test('a changed lockfile triggers an install', () => {
   expect(install().stderr).toMatch(/^Installing/)
 })
 
+test('packages from another location are replaced, except for a reader’s own', () => {
+  const folders = ['part1', 'my-raft'].map((name) => join(folder, name, 'node_modules'))
+  for (const each of folders) mkdirSync(each, { recursive: true })
+  install()
+  writeFileSync(join(folder, 'node_modules/.location'), 'C:\\raft')
+  fakeCommand('npx', 'mkdir node_modules')
+  expect(install().exitCode).toBe(0)
+  expect(folders.map((each) => existsSync(each))).toEqual([false, true])
+})
+
+test('a missing Node is reported', () => {
+  const options = { cwd: folder, env: { PATH: folder }, reject: false }
+  expect(execaSync('/bin/sh', ['scripts/require-node.sh'], options)).toMatchObject({
+    exitCode: 1,
+    stderr: expect.stringContaining('(found: none)'),
+  })
+})
+
 test('a failed install is retried', () => {
   fakeCommand('npx', 'exit 3')
   expect(install().exitCode).toBe(3)
@@ -96,7 +133,7 @@ test('a failed install is retried', () => {
 })
 
 test.each(['v18.20.8', 'v20.18.3'])('Node %s is rejected as too old', (version) => {
-  fakeCommand('node', `echo ${version}`)
+  fakeNode(version)
   expect(install()).toEqual({
     exitCode: 1,
     stderr:
@@ -108,7 +145,7 @@ test.each(['v18.20.8', 'v20.18.3'])('Node %s is rejected as too old', (version) 
 test.each(['v21.7.3', 'v22.1.0'])(
   'Node %s is rejected for lacking CRC-32',
   (version) => {
-    fakeCommand('node', `echo ${version}`)
+    fakeNode(version)
     const stderr = `Node ${version} has no CRC-32. Install 22.2 or later from nodejs.org.\n`
     expect(install()).toEqual({ exitCode: 1, stderr })
   },
@@ -118,18 +155,40 @@ test.each([
   ['v22.2.0', 1],
   ['v22.12.0', 0],
 ])('Node %s gets %i warning(s), on the first run only', (version, warnings) => {
-  fakeCommand('node', `echo ${version}`)
+  fakeNode(version)
   expect(install().stderr.split('some of the tools ask for')).toHaveLength(1 + warnings)
   expect(install()).toEqual(NO_OP)
 })
 
 test.each(['v20.19.0', 'v22.2.0', 'v100.0.0'])('Node %s is accepted', (version) => {
   install()
-  fakeCommand('node', `echo ${version}`)
+  fakeNode(version)
   expect(install()).toEqual(NO_OP)
 })
 
 const ARGS = ['two words', `it's "$HOME"`, '', '*', '--x=\\n']
+
+test('the launcher makes a TypeScript file the main program of its own process', async () => {
+  rmSync(join(folder, 'node_modules'), { recursive: true })
+  symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'))
+  writeFileSync(
+    join(folder, 'a.ts'),
+    `const { pid, argv, env }: NodeJS.Process = process
+    console.log(JSON.stringify([pid, env.RAFT_A, argv.slice(2)]))
+    await new Promise(() => {})`,
+  )
+  const args = [...ARGS, 'RAFT_A=data']
+  const options = { cwd: folder, reject: false }
+  const child = execa(
+    process.execPath,
+    ['scripts/run.cjs', 'a.ts', 'RAFT_A=b=c', ...args],
+    options,
+  )
+  const { stdout, exitCode } = await child
+  expect(JSON.parse(stdout)).toEqual([child.pid, 'b=c', args])
+  // Node's code for a top-level await that never settles.
+  expect(exitCode).toBe(13)
+})
 
 test('run.sh installs what is missing, and passes on arguments and exit code', () => {
   fakeCommand('program', `printf '<%s>' "$@"; exit 7`)
@@ -143,7 +202,7 @@ test('run.sh installs what is missing, and passes on arguments and exit code', (
 })
 
 test('run.sh runs TypeScript files with Node and tsx', () => {
-  fakeCommand('node', `[ "$*" = --version ] && echo v20.19.0 || printf '<%s>' "$@"`)
+  fakeCommand('node', `[ "$*" = scripts/run.cjs ] || printf '<%s>' "$@"`)
   const { stdout } = sh('run.sh', 'a.ts', 'two words')
   expect(stdout).toBe('<--import><tsx><a.ts><two words>')
 })
@@ -157,7 +216,7 @@ test('run.sh runs nothing if the install fails', () => {
 test('every npm script installs what is missing first', () => {
   const { scripts } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'))
   const unwrappedScripts = Object.entries<string>(scripts).filter(([, script]) => {
-    return !/^([A-Z_]+=\S+ )*sh scripts\/run\.sh /.test(script)
+    return !/^node (--\S+ )*scripts\/run\.cjs /.test(script)
   })
   // `lab` only prints its replacement, and `prepare` runs during an install.
   expect(unwrappedScripts.map(([name]) => name).sort()).toEqual(['lab', 'prepare'])
@@ -166,7 +225,14 @@ test('every npm script installs what is missing first', () => {
 test('pnpm is pinned to the same version everywhere', () => {
   const { packageManager } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'))
   expect(install().stderr).toContain(`--package=${packageManager} `)
-  expect(readFileSync(join(ROOT, 'deploy/Dockerfile'), 'utf8')).toContain(packageManager)
+  const files = [
+    'deploy/Dockerfile',
+    'CONTRIBUTING.md',
+    'docs/architecture.md',
+    'docs/debugging.md',
+  ]
+  const text = files.map((file) => readFileSync(join(ROOT, file), 'utf8')).join()
+  expect(new Set(text.match(/pnpm@\S+/g))).toEqual(new Set([packageManager]))
 })
 
 test('the package declares the dependency versions that the workspace tests', () => {

@@ -1,0 +1,78 @@
+/**
+ * The launcher: `node run.cjs [FILE [RAFT_NAME=value …] [ARGUMENT …]]` installs missing
+ * packages, and runs FILE in this process, so that signals and Node's options reach it.
+ * Variables can be arguments, because each shell has its own syntax for setting them.
+ *
+ * An old Node must get as far as the version check. That is why this file is CommonJS,
+ * avoids syntax such as `?.`, and loads nothing before the check.
+ */
+const [major, minor] = process.versions.node.split('.').map(Number)
+if (major < 20 || (major === 20 && minor < 19)) {
+  fail(
+    `Node 20.19 or later is needed (found: ${process.version}). ` +
+      'Install one from nodejs.org.',
+  )
+}
+if (major === 21 || (major === 22 && minor < 2))
+  fail(`Node ${process.version} has no CRC-32. Install 22.2 or later from nodejs.org.`)
+
+const { realpathSync } = require('node:fs')
+const { runMain } = require('node:module')
+const { dirname, resolve } = require('node:path')
+const { install } = require('./install.cjs')
+
+const IS_WINDOWS = process.platform === 'win32'
+const ROOT = canonical(dirname(__dirname))
+
+/**
+ * @param {string | undefined} file relative to the repository.
+ * @param {string[]} args
+ * @returns {Promise<void>}
+ */
+async function launch(file, args) {
+  // Windows links packages with junctions, which hold absolute paths.
+  await install(ROOT, IS_WINDOWS ? ROOT : '').catch((error) =>
+    fail(
+      `error: cannot install the packages: ${error.message}\n` +
+        'Check that you may write there and that no program is using the folder.',
+    ),
+  )
+  if (file === undefined) return
+  if (IS_WINDOWS) process.chdir(canonical(process.cwd()))
+  process.argv.splice(1, Infinity, resolve(ROOT, file), ...args)
+  while (/^RAFT_\w+=/.test(process.argv[2])) {
+    const [name, ...value] = process.argv.splice(2, 1)[0].split('=')
+    process.env[name] = value.join('=')
+  }
+  if (file.endsWith('.ts')) {
+    await import('tsx')
+    // For the programs that start others with their own options.
+    process.execArgv.push('--import', 'tsx')
+  }
+  // With `import`, a program whose top-level await never settles would exit with 0.
+  runMain()
+}
+
+/**
+ * Windows accepts `c:\RAFT` for `C:\raft`, but Node and Vite would load a module once for
+ * each spelling. A network drive keeps its letter, as it does in Vite.
+ *
+ * @param {string} folder
+ * @returns {string}
+ */
+function canonical(folder) {
+  const real = IS_WINDOWS ? realpathSync.native(folder) : folder
+  return real.startsWith('\\\\') ? folder : real
+}
+
+/**
+ * @param {string} message
+ * @returns {never}
+ */
+function fail(message) {
+  console.error(message)
+  process.exit(1)
+}
+
+module.exports = launch
+if (require.main === module) launch(process.argv[2], process.argv.slice(3))
