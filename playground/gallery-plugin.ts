@@ -15,12 +15,13 @@ import { explainPuzzle } from 'tools/puzzle/explanation'
 import { type Puzzle, readPuzzles } from 'tools/puzzle/puzzles'
 import { hintsFor, solutionForBug } from 'tools/puzzle/solution'
 import type { Plugin } from 'vite'
+import { slashed } from '../tools/src/cli/platform.ts'
 import { encodeTrace } from './src/sim/trace-codec.ts'
 
 const ROOT = join(import.meta.dirname, '..')
-const GALLERY_PATH = join(import.meta.dirname, 'src/sim/gallery.ts')
-const PUZZLES_PATH = join(import.meta.dirname, 'src/sim/puzzles.ts')
-const SKELETONS_PATH = join(import.meta.dirname, 'src/own/skeletons.ts')
+const GALLERY_PATH = slashed(join(import.meta.dirname, 'src/sim/gallery.ts'))
+const PUZZLES_PATH = slashed(join(import.meta.dirname, 'src/sim/puzzles.ts'))
+const SKELETONS_PATH = slashed(join(import.meta.dirname, 'src/own/skeletons.ts'))
 const RUNS_FILE = join(import.meta.dirname, 'src/sim/runs.json')
 const SHORTEST_FILE = join(ROOT, 'tools/gallery/shortest.json')
 /** Explorer cases for the bugs that have no playground run. */
@@ -74,7 +75,7 @@ export function galleryPlugin(): Plugin {
       if (name === undefined) return null
       const path = id.replace(BUG_QUERY, '')
       const bug = findGalleryBug(name)
-      if (path !== join(ROOT, bug.path)) return readFileSync(path, 'utf8')
+      if (path !== slashed(join(ROOT, bug.path))) return readFileSync(path, 'utf8')
       return applyBug(bug)
     },
   }
@@ -178,7 +179,7 @@ function readCases(): Record<string, FailingCase> {
 }
 
 function buggyAdapterId(part: string, bugName: string): string {
-  return `${join(ROOT, part, 'test/lab.ts')}?mistake=${bugName}`
+  return `${slashed(join(ROOT, part, 'test/lab.ts'))}?mistake=${bugName}`
 }
 
 function patchedFileModule(name: string): string {

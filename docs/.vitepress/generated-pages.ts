@@ -4,6 +4,7 @@ import { cpSync, existsSync, mkdirSync, readFileSync } from 'node:fs'
 import { dirname, extname, join } from 'node:path'
 import type { Plugin } from 'vitepress'
 import { ASSETS_PATH, listPages, type PageList } from '../../scripts/site/pages.ts'
+import { slashed } from '../../tools/src/cli/platform.ts'
 import { ROOT } from '../../tools/src/cli/root.ts'
 import { DOCS_DIR } from './source-pages.ts'
 
@@ -39,7 +40,8 @@ export class GeneratedPages {
       },
       // Only the top-level pages wait, so the rest of the build runs in the meantime.
       transform: async (_code, id) => {
-        if (!isBuild || dirname(id) !== DOCS_DIR || extname(id) !== '.md') return
+        if (!isBuild || dirname(id) !== slashed(DOCS_DIR) || extname(id) !== '.md')
+          return
         this.pageList ??= listPages()
         this.buildPromise ??= generate([])
         await this.buildPromise

@@ -1,5 +1,6 @@
 import { join } from 'node:path'
 import type { Plugin } from 'vitepress'
+import { slashed } from '../../tools/src/cli/platform.ts'
 import { ROOT } from '../../tools/src/cli/root.ts'
 import { isPartSource } from '../../tools/src/parts/find.ts'
 import { findGalleryBug } from '../../tools/src/parts/gallery-bugs.ts'
@@ -34,7 +35,8 @@ export function sharedFiles(): Plugin {
         options,
       )
       if (!resolved || !isPartSource(resolved.id)) return null
-      const file = patchedFiles.get(name) ?? join(ROOT, findGalleryBug(name).path)
+      const file =
+        patchedFiles.get(name) ?? slashed(join(ROOT, findGalleryBug(name).path))
       patchedFiles.set(name, file)
       return (await dependsOn(resolved.id, file, this)) ? null : resolved
     },

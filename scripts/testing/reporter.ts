@@ -1,5 +1,4 @@
 import { writeFileSync } from 'node:fs'
-import { relative } from 'node:path'
 import {
   DefaultReporter,
   type TestCase,
@@ -7,8 +6,9 @@ import {
   type TestSpecification,
   type Vitest,
 } from 'vitest/node'
+import { isWindows, relativePath } from '../../tools/src/cli/platform.ts'
 import { hideSlowShutdownWarning } from '../../tools/src/dotest/pool-warning.ts'
-import { isLesson, isQuickRun } from './sequencer.ts'
+import { isLesson, isQuickRun, TOOL_TESTS } from './sequencer.ts'
 
 /** What `--outputFile` saves about each file, for total.ts. */
 export interface FileResult {
@@ -78,7 +78,7 @@ export default class SummaryReporter extends DefaultReporter {
   ): Promise<void> {
     const { outputFile, root } = this.ctx.config
     const failedInParts = args[0].filter(
-      (module) => !module.ok() && /^part\d/.test(relative(root, module.moduleId)),
+      (module) => !module.ok() && /^part\d/.test(relativePath(root, module.moduleId)),
     )
     for (const module of failedInParts) hideToolFrames(module)
     super.onTestRunEnd(...args)
@@ -90,6 +90,10 @@ export default class SummaryReporter extends DefaultReporter {
       const results = args[0].map((module) => toResult(module, root))
       writeFileSync(outputFile, JSON.stringify(results))
     }
+    if (this.ctx.config.exclude.includes(TOOL_TESTS))
+      this.log(
+        'The tests of the tools and the playground were left out: they need WSL 2.',
+      )
     if (this.hasFailedLesson)
       this.log(
         'The run stopped after the scenarios and rule tests. Start with this failure:',
@@ -110,7 +114,8 @@ export default class SummaryReporter extends DefaultReporter {
     const count = length === 1 ? '1 slow test was' : `${length} slow tests were`
     const fileCount = exclude.filter((path) => path.endsWith('.test.ts')).length
     const files = fileCount > 0 ? `, along with ${fileCount} whole files` : ''
-    if (length > 0) this.log(`${count} left for npm run test:all${files}.`)
+    const command = `npm run test:all${isWindows() ? ' in WSL 2' : ''}`
+    if (length > 0) this.log(`${count} left for ${command}${files}.`)
   }
 }
 
@@ -127,7 +132,7 @@ function hideToolFrames(module: TestModule): void {
 function toResult(module: TestModule, root: string): FileResult {
   const { collectDuration, duration } = module.diagnostic()
   return {
-    file: relative(root, module.moduleId),
+    file: relativePath(root, module.moduleId),
     seconds: (collectDuration + duration) / 1_000,
     tests: [...module.children.allTests()].map((test) => ({
       name: test.fullName,

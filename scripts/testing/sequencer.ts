@@ -8,6 +8,9 @@ const SLOWEST_FILES = [
   'exercise/grade',
 ]
 
+/** Many of these need a Unix shell, so on Windows they run only if they are named. */
+export const TOOL_TESTS = '{tools,playground}/**'
+
 /** Whether a file has a part's scenarios or rule tests, rather than tests of its plumbing. */
 export function isLesson({ moduleId }: { readonly moduleId: string }): boolean {
   return /\/part\d+\/test\/[^/]+$/.test(moduleId)

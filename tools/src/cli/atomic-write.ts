@@ -1,8 +1,8 @@
-import { createWriteStream, rmSync, statSync } from 'node:fs'
-import { mkdir, open, rename, rm } from 'node:fs/promises'
+import { createWriteStream, statSync } from 'node:fs'
+import { mkdir, open, rename } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { pipeline } from 'node:stream/promises'
-import { onExit } from './cleanup.ts'
+import { onExit, removeIfPossible } from './cleanup.ts'
 import { ownsProcess } from './exit.ts'
 
 type Chunks = Iterable<string> | AsyncIterable<string>
@@ -17,14 +17,14 @@ export async function writeFileAtomic(file: string, chunks: Chunks): Promise<voi
   // Write straight to a pipe or device; a rename would replace it.
   if (stats && !stats.isFile()) return pipeline(chunks, createWriteStream(file))
   const tempFile = `${file}.${process.pid}.unfinished`
-  const unregister = ownsProcess ? onExit(() => rmSync(tempFile, { force: true })) : null
+  const unregister = ownsProcess ? onExit(() => removeIfPossible(tempFile)) : null
   try {
     // Create the file before pulling a chunk, so that it can't reappear after cleanup.
     const handle = await open(tempFile, 'w')
     await pipeline(chunks, handle.createWriteStream())
     await rename(tempFile, file)
   } catch (error) {
-    await rm(tempFile, { force: true })
+    removeIfPossible(tempFile)
     throw error
   } finally {
     unregister?.()

@@ -3,6 +3,7 @@ import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { stripVTControlCharacters } from 'node:util'
 import type { Help } from 'commander'
+import { slashed } from './platform.ts'
 import { STYLE_CODE } from './styles.ts'
 
 /** Indentation, including a diff's sign or an excerpt's line number. */
@@ -58,7 +59,7 @@ function wrapLine(line: string, width: number, labelWidth?: number): string {
 /** A path gets its spaces from an argument, or from one of these two directories. */
 function glueSpaces(line: string): string {
   const paths = [...process.argv, process.cwd(), tmpdir()].filter((each) =>
-    /\/|\.\w+$/.test(each),
+    /\/|\.\w+$/.test(slashed(each)),
   )
   return [...unbreakable, ...paths]
     .filter((text) => line.includes(text))
@@ -68,7 +69,7 @@ function glueSpaces(line: string): string {
 
 /** Splits a long value, such as an RPC's entries. A path, link or command runs over. */
 function fitWord(word: string, room: number): string {
-  const isPath = word.includes('/') && !word.includes('{')
+  const isPath = slashed(word).includes('/') && !word.includes('{')
   if (word.length <= room || isPath || word.includes(GLUE)) return word
   return (
     word.match(new RegExp(`${CELL}{1,${room}}${STYLE_CODE}*`, 'gu'))?.join(' ') ?? word

@@ -1,8 +1,8 @@
 /** Type-checks a learner's files. The tests run without that, so a typo shows up late. */
 import { spawnSync } from 'node:child_process'
-import { realpathSync, rmSync, writeFileSync } from 'node:fs'
+import { realpathSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { createTempDir } from '../cli/cleanup.ts'
+import { createTempDir, removeIfPossible } from '../cli/cleanup.ts'
 import { ROOT } from '../cli/root.ts'
 import type { Diagnosis } from './diagnosis.ts'
 
@@ -37,7 +37,7 @@ export function findTypeErrors(
     writeFileSync(join(tempDir, 'tsconfig.json'), JSON.stringify(config))
     return runTypeChecker(ROOT, folder, tempDir)
   } finally {
-    rmSync(tempDir, { recursive: true, force: true })
+    removeIfPossible(tempDir)
   }
 }
 

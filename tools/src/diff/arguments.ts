@@ -1,6 +1,7 @@
 /** Resolves the parts and the file that the command line names. */
-import { dirname, relative, sep } from 'node:path'
+import { dirname } from 'node:path'
 import { UsageError } from '../cli/exit.ts'
+import { relativePath, slashed } from '../cli/platform.ts'
 import { ROOT } from '../cli/root.ts'
 import { unbroken } from '../cli/wrap.ts'
 import { basePartName, listParts, resolvePart } from '../parts/find.ts'
@@ -35,7 +36,8 @@ export function readParts(
 export function findFile({ from, to, paths }: PartComparison, argument: string): string {
   const located = locateFile(argument)
   const isCompared = located?.part === from || located?.part === to
-  for (const name of isCompared ? [argument, located.path] : [argument]) {
+  const given = slashed(argument)
+  for (const name of isCompared ? [given, located.path] : [given]) {
     const matches = paths.filter((path) => `/${path}`.endsWith(`/${name}`))
     const path = currentPath(name, paths) ?? (matches.length === 1 && matches[0])
     if (path) return path
@@ -59,7 +61,7 @@ function locateFile(file: string): { part: string; path: string } | null {
     folder = dirname(folder)
   ) {
     const part = resolvePart(folder, parts)
-    if (part) return { part, path: relative(folder, file).split(sep).join('/') }
+    if (part) return { part, path: relativePath(folder, file) }
   }
   return null
 }

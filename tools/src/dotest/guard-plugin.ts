@@ -1,7 +1,7 @@
 import { readFileSync, realpathSync } from 'node:fs'
-import { relative, sep } from 'node:path'
 import type { Plugin } from 'vite'
 import type { VitestPluginContext } from 'vitest/node'
+import { relativePath } from '../cli/platform.ts'
 import { GUARD_VERSION, isGuarded } from '../diagnose/guarded-sources.ts'
 
 /**
@@ -15,7 +15,7 @@ export function guardPlugin(
   overrides: ReadonlyMap<string, string> = new Map(),
 ): Plugin {
   const realFolder = realpathSync(folder)
-  const fileOf = (id: string) => relative(realFolder, id).replaceAll(sep, '/')
+  const fileOf = (id: string) => relativePath(realFolder, id)
   return {
     name: 'guard',
     enforce: 'pre',

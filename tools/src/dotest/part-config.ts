@@ -1,6 +1,7 @@
 /** What Vitest uses inside a part, an exercise, a puzzle or a part that was copied out. */
-import { basename, join, relative } from 'node:path'
+import { basename, join } from 'node:path'
 import type { ViteUserConfig } from 'vitest/config'
+import { relativePath } from '../cli/platform.ts'
 import { ROOT } from '../cli/root.ts'
 import { movedTestSupport } from '../parts/moved-test-support.ts'
 import { guardPlugin } from './guard-plugin.ts'
@@ -9,7 +10,7 @@ import { preparePart } from './tests.ts'
 
 /** Runs the tests as dotest.sh does, with its guards against infinite loops. */
 export function partConfig(folder: string): ViteUserConfig {
-  const path = relative(ROOT, folder)
+  const path = relativePath(ROOT, folder)
   const name = path.startsWith('..') ? basename(folder) : path
   const { config: _, setupFiles, ...options } = preparePart(ROOT, path)
   if (process.env.RAFT_TESTS === 'quick') process.env.RAFT_SEEDS ||= '2'

@@ -5,6 +5,7 @@
 import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { TestUserConfig } from 'vitest/node'
+import { slashed } from '../cli/platform.ts'
 
 /** The bundler rewrites `import.meta.dirname` to the source's directory, but not this. */
 const BUNDLE_DIR = dirname(import.meta.filename)
@@ -20,7 +21,7 @@ const IMPORT_PATTERNS = {
 export function prebuiltLibraries(): Pick<TestUserConfig, 'alias' | 'server'> {
   const alias = Object.entries(IMPORT_PATTERNS).map(([name, find]) => ({
     find,
-    replacement: join(BUNDLE_DIR, `${name}.js`),
+    replacement: slashed(join(BUNDLE_DIR, `${name}.js`)),
   }))
   if (!alias.every(({ replacement }) => existsSync(replacement))) return {}
   return { alias, server: { deps: { external: [/\/tools\/dist\/compiled\//] } } }

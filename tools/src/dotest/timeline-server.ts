@@ -3,6 +3,7 @@ import { readFile } from 'node:fs/promises'
 import { dirname, extname, join, relative, sep } from 'node:path'
 import { Hono } from 'hono'
 import { streamSSE } from 'hono/streaming'
+import { slashed } from '../cli/platform.ts'
 import { PrivateWebServer } from '../cli/private-web-server.ts'
 import { writableFolder } from '../cli/writable.ts'
 import { withLiveReload } from '../viz/write/page.ts'
@@ -36,7 +37,7 @@ export async function startTimelineServer(root: string): Promise<TimelineServer>
     const { token, path } = c.req.param()
     return serveFile(
       path.startsWith('docs/') ? root : outputRoot,
-      path,
+      slashed(path),
       `/${token}/after/${runCount}`,
     )
   })

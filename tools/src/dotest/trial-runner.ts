@@ -1,6 +1,5 @@
-import { rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { createTempDir } from '../cli/cleanup.ts'
+import { createTempDir, removeIfPossible } from '../cli/cleanup.ts'
 import { STUB_PREFIX } from '../diagnose/stub.ts'
 import { CancelledError, isRunaway, type PartTests, type TestFailure } from './tests.ts'
 
@@ -87,7 +86,7 @@ export class TrialRunner {
     await this.cancellation
     this.tests.overrideSources(new Map())
     Object.assign(process.env, this.settings)
-    if (this.log) rmSync(this.log, { force: true })
+    if (this.log) removeIfPossible(this.log)
   }
 
   private async passingAmong(

@@ -1,7 +1,8 @@
 /** Implements `--watch`: reruns a test or the grader, and keeps its timeline current. */
-import { join, relative } from 'node:path'
+import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { EXIT_USAGE } from '../cli/exit.ts'
+import { relativePath } from '../cli/platform.ts'
 import { colorize, printLine, printVerbatim } from '../cli/print.ts'
 import { FileWatcher } from './file-watcher.ts'
 import { startTimelineServer } from './timeline-server.ts'
@@ -49,7 +50,7 @@ export async function rerunOnSave(options: WatchOptions): Promise<number> {
       // A long run scrolls its heading away, so the last line identifies it too.
       const footer = `Watching ${part} for changes. Press Ctrl-C to stop.`
       printLine(colorize('dim', `\nEnd of run ${runNumber}. ${footer}`))
-      const names = (await nextSave).map((path) => relative(root, path)).join(', ')
+      const names = (await nextSave).map((path) => relativePath(root, path)).join(', ')
       const rule = '━'.repeat(process.stdout.columns || 80)
       const time = new Date().toLocaleTimeString('en-GB')
       const heading = `Run ${runNumber + 1} at ${time}: ${names} was saved.`

@@ -1,6 +1,7 @@
 /** Everything in an exercise besides `src`: its tests, configuration and README. */
 import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
+import { dotestCommand, quoteTestName } from '../cli/platform.ts'
 import { ROOT } from '../cli/root.ts'
 import { fixTestImports } from '../parts/copy.ts'
 import { linkPackages, packageJsonFor } from '../parts/packages.ts'
@@ -63,7 +64,7 @@ function readmeFor(part: string, name: string, plan: ExercisePlan): string {
 
 ${plan.teaches}
 
-To debug your code, call \`this.trace('debug', 'a message')\` in \`ConsensusModule\`. \`./dotest.sh\` prints your message along with the other events.
+To debug your code, call \`this.trace('debug', 'a message')\` in \`ConsensusModule\`. \`${dotestCommand()}\` prints your message along with the other events.
 
 The methods for you to write throw \`not yet\`, and their doc comments say what they must do. Work through the stages in order:
 
@@ -75,7 +76,7 @@ The grader adds two final stages that inject random faults. The chapter contains
 |---|---|
 | \`npm run grade -- ${name}\` | shows which stages pass, and explains the first failure |
 | \`npm run grade -- ${name} --watch\` | grades again on every save |
-| \`./dotest.sh ${name} 'NAME'\` | runs one test, prints the servers’ events, and writes a timeline |
+| \`${dotestCommand(name)} ${quoteTestName('NAME')}\` | runs one test, prints the servers’ events, and writes a timeline |
 | \`npm run exercise -- ${part} --give METHOD\` | fills in one method from the solution |
 | \`npm run explore -- ${name}\` | searches for a fault schedule that breaks your code |
 | \`npm run diff -- ${part} ${name}\` | compares your code with the solution |

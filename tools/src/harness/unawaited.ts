@@ -3,7 +3,7 @@
  * early or never, and it may pass without testing anything.
  */
 import { readFileSync } from 'node:fs'
-import { relative } from 'node:path'
+import { relativePath } from '../cli/platform.ts'
 import { ROOT } from '../cli/root.ts'
 
 interface Call {
@@ -121,7 +121,7 @@ async function isFulfilled(promise: Promise<unknown>): Promise<boolean> {
 
 function warningFor({ error }: Call): string {
   const { file, line } = callSite(error)
-  return `warning: ${relative(ROOT, file)}:${line}: ${error.message}`
+  return `warning: ${relativePath(ROOT, file)}:${line}: ${error.message}`
 }
 
 function callSite({ stack = '' }: Error): { file: string; line: number } {

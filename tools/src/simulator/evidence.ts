@@ -32,7 +32,7 @@ const PART_FRAME =
   /^ +at (?:async )?(?:(?:new |\w+\.)?(#?\w+)\S* \()?.*?(?<!tools)\/(src\/[\w./-]+\.ts:\d+):\d+\)?$/
 
 function placeInPart(stack: string): string | null {
-  for (const frame of stack.split('\n')) {
+  for (const frame of stack.replaceAll('\\', '/').split('\n')) {
     const [, method, line] = PART_FRAME.exec(frame) ?? []
     if (line && !frame.includes('/node_modules/'))
       return method ? `${method} (${line})` : line

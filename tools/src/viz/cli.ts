@@ -39,8 +39,8 @@ Examples:
                                                etcd's
   journalctl -u etcd | raft-testlog-viz        read logs as an operator saved
                                                them
-  raft-testlog-viz --check --field server=node_id *.log
-  raft-testlog-viz --test 'comes back' --open run.log
+  raft-testlog-viz --check --field server=node_id logs/
+  raft-testlog-viz --test "comes back" --open run.log
   raft-testlog-viz --compare seed-7.log seed-8.log
                                                show where two runs of a test
                                                diverge

@@ -1,11 +1,12 @@
 /** A disposable copy of the repository, for running a chapter's commands and edits. */
 import {
-  cpSync,
+  copyFileSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
+  realpathSync,
   rmSync,
   symlinkSync,
   writeFileSync,
@@ -13,6 +14,7 @@ import {
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { execa, execaNode, execaSync } from 'execa'
+import { removeIfPossible } from '../../src/cli/cleanup.ts'
 import { applyChange } from '../../src/markdown/changes.ts'
 
 /** Far longer than any documented command takes, even on a busy machine. */
@@ -32,7 +34,7 @@ export interface ProgramInvocation {
 }
 
 export class ScratchRepo {
-  readonly folder = mkdtempSync(join(tmpdir(), 'raft docs '))
+  readonly folder = realpathSync.native(mkdtempSync(join(tmpdir(), 'raft docs ')))
   private readonly originals = new Map<string, string>()
   private readonly newFiles = new Set<string>()
   private readonly topLevelNames: ReadonlySet<string>
@@ -43,20 +45,19 @@ export class ScratchRepo {
   private warmProcess: WarmProcess | null = null
 
   constructor(root: string) {
-    const gitArgs = ['ls-files', '-z', '--cached', '--others', '--exclude-standard']
-    const files = execaSync('git', gitArgs, { cwd: root }).stdout.split('\0')
+    const files = listCheckout(root)
     for (const file of files) {
       if (!file || !existsSync(join(root, file))) continue
       mkdirSync(dirname(join(this.folder, file)), { recursive: true })
-      cpSync(join(root, file), join(this.folder, file))
+      copyFileSync(join(root, file), join(this.folder, file))
     }
     for (const file of files.filter((name) => name.endsWith('package.json'))) {
       const modulesDir = join(dirname(file), 'node_modules')
       if (!existsSync(join(root, modulesDir))) continue
-      symlinkSync(join(root, modulesDir), join(this.folder, modulesDir))
+      symlinkSync(join(root, modulesDir), join(this.folder, modulesDir), 'junction')
     }
     // Users have a git clone, and the docs use git to show and undo their edits.
-    execaSync('git', ['init', '--quiet'], { cwd: this.folder })
+    execaSync('git', ['init', '--quiet'], { cwd: this.folder, reject: false })
     this.topLevelNames = new Set(readdirSync(this.folder))
     const text = readFileSync(join(this.folder, 'package.json'), 'utf8')
     this.scripts = JSON.parse(text).scripts
@@ -118,9 +119,25 @@ export class ScratchRepo {
 
   async remove(): Promise<void> {
     await this.warmProcess?.end()
-    rmSync(this.folder, { recursive: true })
+    removeIfPossible(this.folder)
   }
 }
+
+/** The site's timelines need a copy too, and a reader with a ZIP may have no git. */
+function listCheckout(root: string): string[] {
+  const args = ['ls-files', '-z', '--cached', '--others', '--exclude-standard']
+  const { stdout } = execaSync('git', args, { cwd: root, reject: false })
+  if (stdout) return stdout.split('\0')
+  const walk = (folder: string): string[] =>
+    readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry) => {
+      const path = join(folder, entry.name)
+      if (entry.isFile()) return [path]
+      return entry.isDirectory() && !GENERATED_FOLDER.test(entry.name) ? walk(path) : []
+    })
+  return walk('.')
+}
+
+const GENERATED_FOLDER = /^(\..*|node_modules|dist|timelines|data|exercises|puzzles)$/
 
 type Scripts = Readonly<Record<string, string>>
 
