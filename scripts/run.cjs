@@ -34,7 +34,8 @@ async function launch(file, args) {
   await install(ROOT, IS_WINDOWS ? ROOT : '').catch((error) =>
     fail(
       `error: cannot install the packages: ${error.message}\n` +
-        'Check that you may write there and that no program is using the folder.',
+        'Check that you may write there, and close any program that uses the folder.\n' +
+        'If that fails, delete every node_modules folder in the clone, and try again.',
     ),
   )
   if (file === undefined) return

@@ -60,7 +60,7 @@ async function renderPage(): Promise<string> {
     // A retired script only prints its new name.
     else if (!script.startsWith('node -e')) {
       const command = script
-        .replace(/(^node )?scripts\/run\.cjs (&& )?/, '')
+        .replace(/^node scripts\/run\.cjs (&& )?/, '')
         .replaceAll('|', '\\|')
       otherRows.push(`| \`npm run ${name}\` | \`${command}\` |`)
     }
