@@ -10,12 +10,18 @@ concurrency:
   cancel-in-progress: true
 jobs:
   quick:
-    runs-on: ubuntu-24.04
+    runs-on: ${{ matrix.os }}
+    # Neither Windows nor macOS has run these tests yet.
+    continue-on-error: ${{ matrix.os != 'ubuntu-24.04' }}
     timeout-minutes: 20
     strategy:
       fail-fast: false
       matrix:
+        os: [ubuntu-24.04]
         node: [20, 22, 24, 26]
+        include:
+          - { os: windows-2025, node: 24 }
+          - { os: macos-15, node: 24 }
     steps:
       - uses: actions/checkout@34e114876b0b11c390a56381ad16ebd13914f8d5 # v4.3.1
         with:
