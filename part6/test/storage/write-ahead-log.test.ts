@@ -88,7 +88,9 @@ describe.each([
   ['file', () => new FileStorage(newFile())],
 ] as const)('%s', (_name, open) => {
   test('a new storage is empty', () => {
-    expect(open().load()).toMatchObject({ currentTerm: 0, votedFor: null, log: [] })
+    const storage = open()
+    expect(storage.load()).toMatchObject({ currentTerm: 0, votedFor: null, log: [] })
+    if (storage instanceof FileStorage) storage.close()
   })
 })
 
@@ -371,7 +373,7 @@ test('a second opener is told which process holds the lock', () => {
     writeFileSync(`${file}.pid`, text)
     expectStorageError(open, lockError('another process'))
   }
-  rmSync(`${file}.pid`)
+  fs.renameSync(`${file}.pid`, newFile())
   expectStorageError(open, lockError('another process'))
   storage.close()
   new FileStorage(file).close()
@@ -457,7 +459,7 @@ test('a new segment is locked too', () => {
   const storage = new FileStorage(file)
   storage.load()
   storage.startLog({ index: 0, term: 0 }, [])
-  rmSync(`${file}.pid`)
+  fs.renameSync(`${file}.pid`, newFile())
   expectStorageError(
     () => new FileStorage(file),
     `${file}.1 is in use by another process`,

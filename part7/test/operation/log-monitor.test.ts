@@ -10,12 +10,12 @@ function replace(file: string) {
   renameSync(`${file}-copy`, file)
 }
 
-test.for<[string, (segment: string) => void]>([
+// Windows cannot replace an open file, and with Node 20 it cannot delete one either.
+test.skipIf(process.platform === 'win32').each<[string, (segment: string) => void]>([
   ['a deleted directory', (file) => rmSync(dirname(file), { recursive: true })],
   ['a deleted segment', (file) => rmSync(file)],
   ['a replaced segment', replace],
-])('%s gives one warning, and compaction none', ([, damage], { skip }) => {
-  skip(process.platform === 'win32' && damage === replace, 'cannot replace an open file')
+])('%s gives one warning, and compaction none', (_, damage) => {
   vi.useFakeTimers()
   const directory = mkdtempSync(join(tmpdir(), 'raft-log-'))
   const file = join(directory, 'raft.log')

@@ -124,7 +124,8 @@ describe.each<Backend>(['MemoryStorage', 'FileStorage'])('%s', (backend) => {
     TIMEOUT_MS,
   )
 
-  test('an unpaired surrogate is rejected before the log is deleted', () => {
+  test('an unpaired surrogate is rejected before the log is deleted', ({ skip }) => {
+    skip(process.platform === 'win32', 'deletes a file that is still open')
     const replica = new Replica(backend)
     expect(() => replica.takeSnapshot(['a\n', '\ud83d\n'])).toThrow(/unpaired surrogate/)
     expect(replica.restart()).toEqual(LOG)
