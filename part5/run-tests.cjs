@@ -14,7 +14,15 @@ if (existsSync(join(root, 'dotest.js')) && basename(__dirname).toLowerCase() ===
   launch('node_modules/vitest/vitest.mjs', ['run', '--project', name, ...args])
 } else {
   // An exercise, a puzzle or a part that was copied out.
-  const vitest = join(require.resolve('vitest/package.json'), '../vitest.mjs')
+  const candidates = module.paths.map((folder) => join(folder, 'vitest/vitest.mjs'))
+  const vitest = candidates.find(existsSync)
+  if (!vitest) {
+    console.error(
+      'error: Vitest is not installed here. To copy a part along with its packages,\n' +
+        'see "Work inside a part" in the tutorial\'s docs/debugging.md.',
+    )
+    process.exit(127) // as a shell does for a missing command
+  }
   process.argv.splice(1, 1, vitest, 'run')
   import(pathToFileURL(vitest).href)
 }
