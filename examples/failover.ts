@@ -15,7 +15,12 @@ const servers = ids.map(start)
 process.on('SIGINT', () => process.exit(130))
 process.on('exit', () => {
   for (const { child } of servers) child.kill('SIGKILL')
-  rmSync(directory, { recursive: true, maxRetries: 3 })
+  try {
+    rmSync(directory, { recursive: true, maxRetries: 3 })
+  } catch {
+    // On Windows, a server that is still exiting holds on to its files.
+    console.error(`could not delete ${directory}`)
+  }
 })
 
 console.log('starting three servers')

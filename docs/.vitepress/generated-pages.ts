@@ -1,9 +1,10 @@
 /** Adds the examples' timelines and the chapters' diffs to the site. */
 import { execFile } from 'node:child_process'
-import { cpSync, existsSync, mkdirSync, readFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync } from 'node:fs'
 import { dirname, extname, join } from 'node:path'
 import type { Plugin } from 'vitepress'
 import { ASSETS_PATH, listPages, type PageList } from '../../scripts/site/pages.ts'
+import { copyRecursively } from '../../tools/src/cli/files.ts'
 import { slashed } from '../../tools/src/cli/platform.ts'
 import { ROOT } from '../../tools/src/cli/root.ts'
 import { DOCS_DIR } from './source-pages.ts'
@@ -65,7 +66,7 @@ export class GeneratedPages {
     for (const { path, cached } of [...linked, { path: ASSETS_PATH, cached: assets }]) {
       // Created here, because a copy would inherit the cache's private permissions.
       mkdirSync(join(outDir, path), { recursive: true })
-      cpSync(cached, join(outDir, path), { recursive: true })
+      copyRecursively(cached, join(outDir, path))
     }
   }
 }

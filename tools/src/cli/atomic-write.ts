@@ -1,9 +1,10 @@
 import { createWriteStream, statSync } from 'node:fs'
-import { mkdir, open, rename } from 'node:fs/promises'
+import { mkdir, open } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { onExit, removeIfPossible } from './cleanup.ts'
 import { ownsProcess } from './exit.ts'
+import { renameWithRetries } from './files.ts'
 
 type Chunks = Iterable<string> | AsyncIterable<string>
 
@@ -22,7 +23,7 @@ export async function writeFileAtomic(file: string, chunks: Chunks): Promise<voi
     // Create the file before pulling a chunk, so that it can't reappear after cleanup.
     const handle = await open(tempFile, 'w')
     await pipeline(chunks, handle.createWriteStream())
-    await rename(tempFile, file)
+    renameWithRetries(tempFile, file)
   } catch (error) {
     removeIfPossible(tempFile)
     throw error

@@ -1,4 +1,4 @@
-/** What the tools do differently on Windows: paths, commands and temporary files. */
+/** What the tools do differently on Windows: paths, commands, files and CPU time. */
 import { posix, win32 } from 'node:path'
 
 export function isWindows(): boolean {
@@ -15,9 +15,43 @@ export function relativePath(from: string, to: string): string {
   return slashed((isWindows() ? win32 : posix).relative(from, to))
 }
 
-/** Sets what `os.tmpdir` returns, in this process and its children. */
-export function setTempDir(folder: string): void {
-  process.env[isWindows() ? 'TEMP' : 'TMPDIR'] = folder
+/** Sets what `os.tmpdir` returns in a process with this environment. */
+export function setTempDir(folder: string, env = process.env): void {
+  env[isWindows() ? 'TEMP' : 'TMPDIR'] = folder
+}
+
+/** The resolution of `process.cpuUsage`. */
+export function cpuTickMs(): number {
+  return isWindows() ? 16 : 0
+}
+
+/** Windows won't rename or delete what another program has open. */
+export function isFileInUse(error: unknown): boolean {
+  const { code, syscall = '' } = error as { code?: string; syscall?: string }
+  const isDenied = code === 'EPERM' && ['rename', 'rm', 'unlink'].includes(syscall)
+  return isWindows() && (code === 'EBUSY' || isDenied)
+}
+
+/** Does with `*` and `?` what a Unix shell would have. A pattern with no match stays. */
+export async function expandWildcards(paths: readonly string[]): Promise<string[]> {
+  if (!isWindows()) return [...paths]
+  const { escapePath, globSync } = await import('tinyglobby')
+  return paths.flatMap((path) => {
+    const [, folder = '', rest] = /^([^*?]*\/)?(.*[*?].*)$/.exec(slashed(path)) ?? []
+    if (!rest) return path
+    const matches = globSync(rest.replace(/[^*?]+/g, escapePath), {
+      cwd: folder || '.',
+      onlyFiles: false,
+      expandDirectories: false,
+    })
+    return matches.length > 0 ? matches.sort().map((match) => folder + match) : path
+  })
+}
+
+/** An argument of a command that we print, quoted if it needs to be. */
+export function quoteArgument(text: string): string {
+  if (/^[\w./-]+$/.test(text)) return text
+  return isWindows() ? `"${text.replaceAll('"', '\\"')}"` : quoteTestName(text)
 }
 
 /**

@@ -1,6 +1,7 @@
 /** Carries over the files that a student added. */
-import { cpSync, existsSync, writeFileSync } from 'node:fs'
+import { existsSync, writeFileSync } from 'node:fs'
 import { join, posix } from 'node:path'
+import { copyRecursively } from '../cli/files.ts'
 import { readText } from '../cli/read-text.ts'
 import { findImports } from '../source/definitions.ts'
 import type { Renames } from './rename.ts'
@@ -23,7 +24,7 @@ export function copyOwnModules(
     const [source, target] = [join(earlierFolder, oldPath), join(folder, path)]
     if (existsSync(target) || !existsSync(source)) continue
     // Through a copied symlink, our edits would change the student's original.
-    cpSync(source, target, { recursive: true, dereference: true })
+    copyRecursively(source, target, { dereference: true })
     if (!path.endsWith('.ts')) continue
     writeFileSync(target, adapt(withMovedImports(readText(target), path, moves), path))
     copyOwnModules(earlierFolder, folder, path, moves, adapt)

@@ -1,7 +1,7 @@
 /** Everything in an exercise besides `src`: its tests, configuration and README. */
 import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
-import { join, relative } from 'node:path'
-import { dotestCommand, quoteTestName } from '../cli/platform.ts'
+import { join } from 'node:path'
+import { dotestCommand, quoteTestName, relativePath } from '../cli/platform.ts'
 import { ROOT } from '../cli/root.ts'
 import { fixTestImports } from '../parts/copy.ts'
 import { linkPackages, packageJsonFor } from '../parts/packages.ts'
@@ -31,7 +31,7 @@ export function addSupportFiles(root: string, part: string, folder: string): voi
   cpSync(source, folder, {
     recursive: true,
     force: false,
-    filter: (file) => !EXCLUDED_PATH.test(relative(source, file).replaceAll('\\', '/')),
+    filter: (file) => !EXCLUDED_PATH.test(relativePath(source, file)),
   })
   fixTestImports(root, folder)
   linkPackages(root, folder)
@@ -84,6 +84,6 @@ The grader adds two final stages that inject random faults. The chapter contains
 }
 
 export function displayPath(root: string, folder: string): string {
-  const name = relative(root, folder).replaceAll('\\', '/')
+  const name = relativePath(root, folder)
   return name.startsWith('..') ? folder : name
 }

@@ -1,7 +1,8 @@
-import { mkdirSync, renameSync, writeFileSync } from 'node:fs'
+import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import * as esbuild from 'esbuild'
+import { renameWithRetries } from '../cli/files.ts'
 import { ROOT } from '../cli/root.ts'
 import { cacheFolder } from '../cli/writable.ts'
 
@@ -35,6 +36,6 @@ export async function compileWorker(
   const file = join(cacheDir, `${name}-${output.hash.replaceAll(/\W/g, '')}.mjs`)
   mkdirSync(cacheDir, { recursive: true })
   writeFileSync(`${file}.${process.pid}`, output.contents)
-  renameSync(`${file}.${process.pid}`, file)
+  renameWithRetries(`${file}.${process.pid}`, file)
   return pathToFileURL(file).href
 }

@@ -219,7 +219,9 @@ class DirectoryScenarioRunner {
       try {
         return work()
       } catch (error) {
-        const reason = (error as Error).message.replaceAll(directory, '…')
+        const reason = (error as Error).message
+          .replaceAll(directory, '…')
+          .replaceAll('…\\', '…/')
         throw durabilityViolation(`${phase} failed: ${reason}; ${fileList}`)
       }
     }

@@ -1,5 +1,6 @@
 import { join, relative, resolve, sep } from 'node:path'
 import { openPage } from '../cli/open.ts'
+import { quoteArgument, slashed } from '../cli/platform.ts'
 import { printLine, printVerbatim } from '../cli/print.ts'
 import { ROOT } from '../cli/root.ts'
 import type { Part } from '../simulator/index.ts'
@@ -135,10 +136,7 @@ export function replayCaseCommand(file: string): string {
   const path = resolve(file).startsWith(ROOT + sep)
     ? relative(ROOT, file)
     : resolve(file)
-  const quotedPath = /^[\w./-]+$/.test(path)
-    ? path
-    : `'${path.replaceAll("'", "'\\''")}'`
-  return `npm run explore -- --replay ${quotedPath}`
+  return `npm run explore -- --replay ${quoteArgument(slashed(path))}`
 }
 
 /** Opens the timeline up to an infinite loop. Shrinking would run into it many times. */

@@ -1,4 +1,5 @@
 /** Notices a run that never ends, without mistaking a busy machine for one. */
+import { idleDetector } from '../cli/idle.ts'
 
 /** The current seed of a worker that is still starting, which can be slow under load. */
 export const NOT_STARTED = -1
@@ -23,6 +24,7 @@ export function watchForStall(
   let lastCpuMs = cpuMs()
   let busyMs = 0
   let idleMs = 0
+  const looksIdle = idleDetector(IDLE_CPU_MS)
   // Count polls instead of reading a clock, so that a sleeping laptop isn't a stall.
   const timer = setInterval(() => {
     const [seed, totalCpuMs] = [currentSeed[0], cpuMs()]
@@ -30,7 +32,7 @@ export function watchForStall(
     // The total includes other threads, but one worker can't use more than one core.
     const usedMs = Math.min(totalCpuMs - lastCpuMs, POLL_MS)
     busyMs = isStalled ? busyMs + usedMs : 0
-    idleMs = isStalled && usedMs < IDLE_CPU_MS ? idleMs + POLL_MS : 0
+    idleMs = looksIdle(usedMs) && isStalled ? idleMs + POLL_MS : 0
     lastSeed = seed
     lastCpuMs = totalCpuMs
     if (busyMs >= limitMs) onStall('busy')

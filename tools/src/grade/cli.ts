@@ -13,7 +13,7 @@ import { printError, printLine, printVerbatim } from '../cli/print.ts'
 import { showProgress } from '../cli/progress.ts'
 import { ROOT } from '../cli/root.ts'
 import { writableFolder } from '../cli/writable.ts'
-import { linkPackages } from '../parts/packages.ts'
+import { prepareCopy } from '../parts/prepare.ts'
 import { resolveExercise, resolveMarkedPart } from './exercise.ts'
 import { type Grade, type GradeOptions, grade } from './grade.ts'
 import { printNextSteps } from './next-steps.ts'
@@ -111,7 +111,7 @@ async function gradeOnce(
   runner?: SubmissionRunner,
 ): Promise<number> {
   const folder = join(ROOT, name)
-  linkPackages(ROOT, folder)
+  prepareCopy(ROOT, name)
   const outDir = outDirOf(name)
   const settings: GradeOptions = {
     root: ROOT,

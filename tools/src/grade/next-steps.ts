@@ -5,6 +5,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { writeFileAtomic } from '../cli/atomic-write.ts'
+import { isWindows } from '../cli/platform.ts'
 import { colorize, printLine, printRow, printVerbatim } from '../cli/print.ts'
 import { partsWithExercise, readPlan } from '../exercise/plan.ts'
 import type { Grade } from './grade.ts'
@@ -19,9 +20,7 @@ export async function printNextSteps(
   const page = await writeSolutionDiff(root, part, exercise, outDir)
   printVerbatim(`compare with the solution  ${page}`)
   if (existsSync(join(root, part, 'src/operation/main.ts'))) {
-    printVerbatim(`run your own cluster       npm run cluster -- --part ${exercise}`)
-    printVerbatim(`send it a request          ./raft.sh ${exercise} put color blue`)
-    printVerbatim(`test it under real faults  npm run chaos -- ${exercise}`)
+    for (const step of serverSteps(exercise)) printVerbatim(step)
   }
   const parts = partsWithExercise(root)
   const nextPart = parts[parts.indexOf(part) + 1]
@@ -30,6 +29,21 @@ export async function printNextSteps(
       `continue with your code    npm run exercise -- ${nextPart} --from ${exercise}`,
     )
   }
+}
+
+/** How to run the finished service. The dashboard and the chaos test need WSL. */
+export function serverSteps(exercise: string): string[] {
+  return isWindows()
+    ? [
+        `run your own server        node raft ${exercise} serve --id 0`,
+        '                           (and 1 and 2, each in its own terminal)',
+        `send it a request          node raft ${exercise} put color blue`,
+      ]
+    : [
+        `run your own cluster       npm run cluster -- --part ${exercise}`,
+        `send it a request          ./raft.sh ${exercise} put color blue`,
+        `test it under real faults  npm run chaos -- ${exercise}`,
+      ]
 }
 
 /** @returns the URL of a page that compares the two versions. */

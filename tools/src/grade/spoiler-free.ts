@@ -1,7 +1,8 @@
 /** Writes a copy of a chapter that doesn't give away the solution. */
 import { readFileSync } from 'node:fs'
-import { dirname, join, posix, relative } from 'node:path'
+import { dirname, join, posix } from 'node:path'
 import { writeFileAtomic } from '../cli/atomic-write.ts'
+import { relativePath } from '../cli/platform.ts'
 import { bodyTexts } from '../exercise/bodies.ts'
 import {
   helperSymbols,
@@ -40,7 +41,7 @@ export async function writeSpoilerFreeChapter(
   const docsDir = join(root, 'docs')
   const file = join(outDir, `${part}.md`)
   const text = readFileSync(join(docsDir, `${part}.md`), 'utf8')
-  const exercisePath = toLink(relative(root, folder))
+  const exercisePath = toLink(relativePath(root, folder))
   const redacted = hideSolutionQuotes(
     hideSolutionBlocks(text, exerciseMethods(root)),
     readSolution(root, part),
@@ -51,9 +52,11 @@ export async function writeSpoilerFreeChapter(
     // The part's sources are the solution, so link to the student's files instead.
     .replaceAll(`](../${part}/src/`, `](../${exercisePath}/src/`)
     .replaceAll(`[\`${part}/src/`, '[`src/')
-  await writeFileAtomic(file, [rebaseLinks(redacted, relative(dirname(file), docsDir))])
+  await writeFileAtomic(file, [
+    rebaseLinks(redacted, relativePath(dirname(file), docsDir)),
+  ])
   const line = parseHeadings(redacted).find((each) => each.text === heading)?.line ?? 1
-  return `${relative(root, file)}:${line}`
+  return `${relativePath(root, file)}:${line}`
 }
 
 /**
@@ -119,7 +122,7 @@ function solutionSymbols(root: string, part: string): string[] {
 
 /** A space would end a Markdown link. */
 function toLink(path: string): string {
-  return encodeURI(path.replaceAll('\\', '/'))
+  return encodeURI(path)
 }
 
 /** Rewrites relative links so that they work from another folder. */

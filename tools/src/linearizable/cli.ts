@@ -13,6 +13,7 @@ import {
 import { EXIT_USAGE, runMain } from '../cli/exit.ts'
 import type { InputLimits } from '../cli/input-limits.ts'
 import { openPage } from '../cli/open.ts'
+import { expandWildcards, isWindows, quoteArgument } from '../cli/platform.ts'
 import {
   colorize,
   printError,
@@ -124,7 +125,7 @@ async function main(): Promise<number> {
   const options = command.opts<Options>()
   const rows: ResultRow[] = []
   let exitCode = 0
-  for (const file of command.args) {
+  for (const file of await expandWildcards(command.args)) {
     const row = await checkFile(file, options)
     if (row === null) exitCode = EXIT_USAGE
     else rows.push(row)
@@ -142,8 +143,14 @@ function parseInitialOption(text: string): Options['initial'] {
 }
 
 function initialHint(json: string): string {
-  const quoted = /^[\w.-]+$/.test(json) ? json : `'${json.replaceAll("'", "'\\''")}'`
-  return `if keys start as ${json}, the history is linearizable: use --initial ${quoted}`
+  const value: unknown = JSON.parse(json)
+  // cmd.exe and PowerShell escape a quote differently, and a bare string needs none.
+  const isBare =
+    isWindows() && typeof value === 'string' && parseInitial(value) === value
+  const option = isBare
+    ? quoteArgument(`--initial=${value}`)
+    : `--initial ${quoteArgument(json)}`
+  return `if keys start as ${json}, the history is linearizable: use ${option}`
 }
 
 async function checkFile(file: string, options: Options): Promise<ResultRow | null> {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
-import { relative } from 'node:path'
 import type { MutantResult } from '@stryker-mutator/api/core'
 import { createPatch } from 'diff'
+import { relativePath } from '../cli/platform.ts'
 import { ROOT } from '../cli/root.ts'
 import { findDefinitions } from '../source/definitions.ts'
 
@@ -39,7 +39,7 @@ export function toMutant({
     .toSpliced(start.line - 1, changedLines.length, mutatedText)
     .join('\n')
   return {
-    file: relative(ROOT, fileName),
+    file: relativePath(ROOT, fileName),
     symbol: symbolAt(before, start.line),
     line: start.line,
     from: oneLine(changedLines.join('\n')),

@@ -6,11 +6,14 @@
  * workspace, so it can use only the root manifest's dependencies.
  */
 import { execFileSync } from 'node:child_process'
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
+import { rm } from 'node:fs/promises'
 import { isBuiltin } from 'node:module'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { build, type Metafile, type Plugin } from 'esbuild'
+import { removeIfPossible } from '../cli/cleanup.ts'
+import { copyRecursively } from '../cli/files.ts'
 import { ROOT } from '../cli/root.ts'
 import { HISTORY_PAGE, loadAssets, TIMELINE_PAGE } from '../viz/write/assets.ts'
 
@@ -36,7 +39,8 @@ const COPIED_FILES = {
   templates: 'tools/src/viz/templates',
 }
 
-rmSync(OUT_DIR, { recursive: true, force: true })
+// Some Nodes on Windows mishandle a non-ASCII path in rmSync.
+await rm(OUT_DIR, { recursive: true, force: true })
 const { metafile } = await build({
   entryPoints: ENTRY_POINTS,
   outdir: join(OUT_DIR, 'lib'),
@@ -57,7 +61,7 @@ const { metafile } = await build({
   metafile: true,
 })
 for (const [name, source] of Object.entries(COPIED_FILES)) {
-  cpSync(join(ROOT, source), join(OUT_DIR, name), { recursive: true })
+  copyRecursively(join(ROOT, source), join(OUT_DIR, name))
 }
 writeDeclarations()
 for (const name of undeclaredDependencies(metafile)) {
@@ -105,7 +109,7 @@ function writeDeclarations(): void {
         needed.add(declarationOf(join(dirname(file), path)))
     }
   } finally {
-    rmSync(outDir, { recursive: true })
+    removeIfPossible(outDir)
   }
 }
 

@@ -1,6 +1,7 @@
 /** Fixes up imports for copies of a part, such as exercises and puzzles. */
 import { readFileSync, realpathSync, writeFileSync } from 'node:fs'
-import { dirname, join, posix, relative } from 'node:path'
+import { dirname, join, posix, sep } from 'node:path'
+import { relativePath } from '../cli/platform.ts'
 import { findSource, listFilesRecursively } from './files.ts'
 
 /** Adjusts the tests' relative imports of the repository for the copy's deeper path. */
@@ -11,11 +12,8 @@ export function fixTestImports(root: string, folder: string): void {
     const file = join(folder, testPath)
     const text = readFileSync(file, 'utf8')
     const oldPrefix = '../'.repeat(testPath.split('/').length)
-    const relativePath = relative(
-      realpathSync(dirname(file)),
-      realpathSync(root),
-    ).replaceAll('\\', '/')
-    const updated = text.replaceAll(`'${oldPrefix}`, `'${relativePath}/`)
+    const toRoot = relativePath(realpathSync(dirname(file)), realpathSync(root))
+    const updated = text.replaceAll(`'${oldPrefix}`, `'${toRoot}/`)
     if (updated !== text) writeFileSync(file, updated)
   }
 }
@@ -24,18 +22,34 @@ export function fixTestImports(root: string, folder: string): void {
  * Redirects an import, so that the tests of a part run with the sources of a copy.
  *
  * @param from the folder of the file that imports `path`.
- * @returns the file in the copy; null when it is not a test that imports a source.
+ * @returns the file in the copy; null if the import needs no redirection.
  */
 export function sourceInCopy(
   partDir: string,
   copyDir: string,
   { path, from }: { readonly path: string; readonly from: string },
 ): string | null {
-  const relativeToPart = (file: string) => relative(partDir, file).replaceAll('\\', '/')
+  if (path.startsWith('.') && join(from, sep).startsWith(join(copyDir, 'src', sep)))
+    return withCorrectCase(join(copyDir, 'src'), join(from, path))
+  const relativeToPart = (file: string) => relativePath(partDir, file)
   const file = relativeToPart(join(from, path))
   const isFromTest = path.startsWith('.') && /^test(\/|$)/.test(relativeToPart(from))
   if (!isFromTest || !file.startsWith('src/')) return null
   return join(copyDir, findSource(copyDir, file) ?? file)
+}
+
+/**
+ * On Windows, `./Utils.ts` finds utils.ts, and that code must get the same grade on Linux.
+ *
+ * @returns null unless the import is wrong in its case alone.
+ */
+function withCorrectCase(src: string, imported: string): string | null {
+  const stemOf = (file: string): string => file.replace(/(\/index)?\.[jt]s$/, '')
+  const stem = stemOf(relativePath(src, imported))
+  const matches = listFilesRecursively(src).filter(
+    (file) => stemOf(file).toLowerCase() === stem.toLowerCase(),
+  )
+  return matches[0] && !matches.map(stemOf).includes(stem) ? join(src, matches[0]) : null
 }
 
 /**
@@ -52,7 +66,7 @@ export function rewriteImportsForCopy(
   return text.replaceAll(/'(\.{1,2}\/[^'\n]+\.ts)'/g, (quoted, path: string) => {
     const source = findSource(copyDir, posix.join(posix.dirname(from), path))
     if (source === null) return quoted
-    const relativePath = posix.relative(posix.dirname(to), source)
-    return relativePath.startsWith('.') ? `'${relativePath}'` : `'./${relativePath}'`
+    const specifier = posix.relative(posix.dirname(to), source)
+    return specifier.startsWith('.') ? `'${specifier}'` : `'./${specifier}'`
   })
 }

@@ -1,4 +1,4 @@
-/** For raft.sh: prints the name of the part or exercise at a path, or why it can't run. */
+/** For scripts/raft.cjs: prints the part or exercise at a path, or why it can't run. */
 import { runMain } from '../cli/exit.ts'
 import { printVerbatim } from '../cli/print.ts'
 import { locateServerProgram } from './program.ts'

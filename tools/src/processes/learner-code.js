@@ -6,6 +6,7 @@
  * created it, so we adapt the copy as it's compiled. This file is JavaScript because
  * `bin/start.js` loads it before anything is compiled.
  */
+import { join, sep } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 
 /** A catch clause that keeps only the message: at startup, in storage, or for a 500. */
@@ -31,10 +32,10 @@ export function adaptSource(text, name) {
 export function locateBug(error, name) {
   if (!(error instanceof Error) || 'syscall' in error || error.name === 'StorageError')
     return null
-  const folder = `${fileURLToPath(new URL('../../..', import.meta.url))}${name}/src/`
+  const folder = join(fileURLToPath(new URL('../../..', import.meta.url)), name, 'src/')
   const stack = String(error.stack).replaceAll(pathToFileURL(folder).href, () => folder)
   for (const frame of stack.split(folder).slice(1)) {
-    const [, file, line] = /^(.+?):(\d+):\d+/.exec(frame) ?? []
+    const [, file, line] = /^(.+?):(\d+):\d+/.exec(frame.replaceAll(sep, '/')) ?? []
     if (file && !OPERATION_FILE.test(file))
       return { file: `${name}/src/${file}`, line: Number(line), problem: error.message }
   }

@@ -1,9 +1,10 @@
 /** The reader's progress, saved in puzzles/progress.json. */
 import { existsSync, rmSync } from 'node:fs'
-import { join, relative } from 'node:path'
+import { join } from 'node:path'
 import { z } from 'zod'
 import { writeFileAtomic } from '../cli/atomic-write.ts'
 import { UsageError } from '../cli/exit.ts'
+import { relativePath } from '../cli/platform.ts'
 import { readText } from '../cli/read-text.ts'
 import { ROOT } from '../cli/root.ts'
 import { parseVersionedJson, toVersionedJson } from '../cli/versioned-json.ts'
@@ -41,12 +42,12 @@ export function readProgress(): Progress {
   if (!existsSync(PROGRESS_FILE)) return { current: null, attempts: {} }
   try {
     return progressSchema.parse(
-      parseVersionedJson(readText(PROGRESS_FILE), relative(ROOT, PROGRESS_FILE)),
+      parseVersionedJson(readText(PROGRESS_FILE), relativePath(ROOT, PROGRESS_FILE)),
     )
   } catch (error) {
     if (error instanceof UsageError) throw error
     throw new UsageError(
-      `${relative(ROOT, PROGRESS_FILE)} is corrupt; fix it, or start over with --reset`,
+      `${relativePath(ROOT, PROGRESS_FILE)} is corrupt; fix it, or start over with --reset`,
     )
   }
 }

@@ -5,6 +5,7 @@ import { createProgram, parseLimit, withLimitOptions } from '../cli/command.ts'
 import { EXIT_USAGE, runMain } from '../cli/exit.ts'
 import type { InputLimits } from '../cli/input-limits.ts'
 import { openInBrowser } from '../cli/open.ts'
+import { expandWildcards } from '../cli/platform.ts'
 import { printError, printLine, printVerbatim } from '../cli/print.ts'
 import { type Progress, showProgress } from '../cli/progress.ts'
 import type { RunComparison } from './compare.ts'
@@ -120,7 +121,8 @@ async function main(): Promise<number> {
       DEFAULT_MAX_PAGES,
     )
     .addHelpText('after', EXAMPLES)
-    .action(async (files: readonly string[], options: Options) => {
+    .action(async (args: readonly string[], options: Options) => {
+      const files = await expandWildcards(args)
       if (options.compare) await compare(files, options)
       else exitCode = await run(files, options)
     })
