@@ -22,6 +22,7 @@ const { dirname, resolve } = require('node:path')
 const { install } = require('./install.cjs')
 
 const IS_WINDOWS = process.platform === 'win32'
+const windows = IS_WINDOWS ? require('./windows.cjs') : null
 const ROOT = canonical(dirname(__dirname))
 
 /**
@@ -30,6 +31,7 @@ const ROOT = canonical(dirname(__dirname))
  * @returns {Promise<void>}
  */
 async function launch(file, args) {
+  if (IS_WINDOWS) checkDeletion(args)
   // Windows links packages with junctions, which hold absolute paths.
   await install(ROOT, IS_WINDOWS ? ROOT : '').catch((error) =>
     fail(
@@ -40,7 +42,8 @@ async function launch(file, args) {
   )
   if (file === undefined) return
   if (IS_WINDOWS) process.chdir(canonical(process.cwd()))
-  process.argv.splice(1, Infinity, resolve(ROOT, file), ...args)
+  const repaired = IS_WINDOWS ? args.map(windows.repairFolder) : args
+  process.argv.splice(1, Infinity, resolve(ROOT, file), ...repaired)
   while (/^RAFT_\w+=/.test(process.argv[2])) {
     const [name, ...value] = process.argv.splice(2, 1)[0].split('=')
     process.env[name] = value.join('=')
@@ -52,6 +55,22 @@ async function launch(file, args) {
   }
   // With `import`, a program whose top-level await never settles would exit with 0.
   runMain()
+}
+
+/** @param {string[]} args */
+function checkDeletion(args) {
+  const { homedir, tmpdir } = require('node:os')
+  const temp = tmpdir()
+  const given = args.filter((arg) => /[/\\]/.test(arg))
+  const paths = [temp, homedir(), ROOT, process.cwd(), ...given]
+  const path = paths.find((each) => windows.cannotDelete(process.versions.node, each))
+  if (!path) return
+  const message =
+    `Node ${process.version} can't delete files whose paths aren't ASCII, as in\n` +
+    `${path}\nInstall the latest Node from nodejs.org.`
+  // The tests keep their files there, so correct code would fail.
+  if (path === temp) fail(`error: ${message}`)
+  console.error(`warning: ${message}`)
 }
 
 /**
@@ -76,4 +95,13 @@ function fail(message) {
 }
 
 module.exports = launch
-if (require.main === module) launch(process.argv[2], process.argv.slice(3))
+if (require.main === module) {
+  if (IS_WINDOWS && windows.needsWsl(process.argv.slice(2))) {
+    console.error(
+      "error: this command doesn't run on native Windows; use WSL 2.\n" +
+        'See "On Windows" in README.md.',
+    )
+    process.exit(2)
+  }
+  launch(process.argv[2], process.argv.slice(3))
+}

@@ -36,6 +36,8 @@ beforeEach(() => {
     'require-node.sh',
     'run.cjs',
     'install.cjs',
+    'windows.cjs',
+    'raft.cjs',
   ]) {
     cpSync(join(ROOT, 'scripts', name), join(folder, 'scripts', name))
   }
@@ -164,6 +166,20 @@ test.each(['v20.19.0', 'v22.2.0', 'v100.0.0'])('Node %s is accepted', (version) 
   install()
   fakeNode(version)
   expect(install()).toEqual(NO_OP)
+})
+
+test.each([
+  [['scripts/run.cjs', 'tools/src/chaos/cli.ts'], /^error: .*use WSL 2/],
+  [['scripts/raft.cjs', 'part1'], /^usage: node raft PART/],
+])('on Windows, %j stops before it installs anything', (args, message) => {
+  writeFileSync(
+    join(folder, 'win.cjs'),
+    "Object.defineProperty(process, 'platform', { value: 'win32' })",
+  )
+  const options = { cwd: folder, reject: false }
+  expect(
+    execaSync(process.execPath, ['-r', './win.cjs', ...args], options),
+  ).toMatchObject({ exitCode: 2, stderr: expect.stringMatching(message) })
 })
 
 const ARGS = ['two words', `it's "$HOME"`, '', '*', '--x=\\n']

@@ -65,7 +65,7 @@ test('a cluster runs an exercise, and says where it throws', SLOW, async () => {
   expect(new Set(log.match(/"test":"[^"]*"/g)).size).toBe(1)
 })
 
-test('raft.sh and chaos name a line that throws at startup', SLOW, async () => {
+test('node raft and chaos name a line that throws at startup', SLOW, async () => {
   const folder = createExercise('part4')
   const name = relative(ROOT, folder)
   const { file, line } = plant(
@@ -74,7 +74,7 @@ test('raft.sh and chaos name a line that throws at startup', SLOW, async () => {
     quote('part4/src/storage.ts', 'const state = new Recovery()'),
     'null.size',
   )
-  const served = await run({ env: { HOME: folder } })`./raft.sh ${name}/ serve --id 0`
+  const served = await run({ env: { HOME: folder } })`node raft ${name}/ serve --id 0`
   expect(served.stderr).toContain(`${file}:${line}: `)
   expect(served.stderr).toContain(`.raft-tutorial/${name}/`)
   const chaos = await run`npm run chaos -- ${name} --network relays --out-dir ${folder}`
