@@ -31,7 +31,7 @@ const ROOT = canonical(dirname(__dirname))
  * @returns {Promise<void>}
  */
 async function launch(file, args) {
-  if (IS_WINDOWS) checkDeletion(args)
+  if (IS_WINDOWS) checkDeletion(file, args)
   // Windows links packages with junctions, which hold absolute paths.
   await install(ROOT, IS_WINDOWS ? ROOT : '').catch((error) =>
     fail(
@@ -57,8 +57,11 @@ async function launch(file, args) {
   runMain()
 }
 
-/** @param {string[]} args */
-function checkDeletion(args) {
+/**
+ * @param {string | undefined} file
+ * @param {string[]} args
+ */
+function checkDeletion(file, args) {
   const { homedir, tmpdir } = require('node:os')
   const temp = tmpdir()
   const given = args.filter((arg) => /[/\\]/.test(arg))
@@ -68,8 +71,9 @@ function checkDeletion(args) {
   const message =
     `Node ${process.version} can't delete files whose paths aren't ASCII, as in\n` +
     `${path}\nInstall the latest Node from nodejs.org.`
+  const isBuild = file === undefined || file === 'tools/src/package/cli.ts'
   // The tests keep their files there, so correct code would fail.
-  if (path === temp) fail(`error: ${message}`)
+  if (path === temp && !isBuild) fail(`error: ${message}`)
   console.error(`warning: ${message}`)
 }
 
