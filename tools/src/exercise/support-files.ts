@@ -37,7 +37,12 @@ export function addSupportFiles(root: string, part: string, folder: string): voi
   linkPackages(root, folder)
 }
 
-/** Allows unused names, since the code that will use them isn't written yet. */
+/**
+ * Allows unused names, since the code that will use them isn't written yet.
+ *
+ * Without `allowUnreachableCode`, "fix all on save" would delete the carried-over code
+ * below a `throw`. It is set in the root's file, which older exercises extend.
+ */
 function exerciseTsconfig(): string {
   // A part that a reader added may have no tsconfig.json of its own.
   const { compilerOptions } = JSON.parse(
