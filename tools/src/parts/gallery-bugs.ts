@@ -4,7 +4,9 @@ import { applyPatch, parsePatch } from 'diff'
 import { UsageError } from '../cli/exit.ts'
 import { ROOT } from '../cli/root.ts'
 import { unbroken } from '../cli/wrap.ts'
+import { RELEASES } from '../exercise/released-versions.ts'
 import { compilePart } from './compile.ts'
+import { editedSources, lastTutorialCommit, sharedCommit } from './edited.ts'
 
 /** Holds one file per bug, with a short description and a diff. */
 const GALLERY_DIR = join(ROOT, 'tools/gallery')
@@ -89,8 +91,8 @@ export function applyBug({ name, path, diff }: GalleryBug): string {
   const text = applyPatch(readFileSync(join(ROOT, path), 'utf8'), diff)
   if (text !== false) return text
   throw new UsageError(
-    `tools/gallery/${name}.diff no longer applies to ${path}; ` +
-      'reintroduce the bug by hand, and save the output of git diff in that file',
+    `the bug ${name} no longer applies, because ${path} has been edited. ` +
+      restoreAdvice(path),
   )
 }
 
@@ -104,9 +106,21 @@ export function portBugToPart(part: string, bug: GalleryBug): GalleryBug {
   const path = bug.path.replace(bug.part, part)
   const text = existsSync(join(ROOT, path)) ? readFileSync(join(ROOT, path), 'utf8') : ''
   if (applyPatch(text, bug.diff) !== false) return { ...bug, part, path }
+  const advice = editedSources(ROOT, part).includes(path)
+    ? `, perhaps because ${path} has been edited. ${restoreAdvice(path)}`
+    : ''
   throw new UsageError(
-    `the bug ${bug.name} belongs to ${bug.part} and does not apply to ${part}`,
+    `the bug ${bug.name} belongs to ${bug.part} and does not apply to ${part}${advice}`,
   )
+}
+
+/** A plain `git restore` would leave an edit that is staged or committed. */
+function restoreAdvice(path: string): string {
+  const commit = lastTutorialCommit(ROOT, path.split('/')[0] ?? '', RELEASES)
+  const advice = 'Copy any edits that you want to keep, and then restore the file'
+  if (commit === null) return `${advice} from a fresh download.`
+  const source = commit === sharedCommit(ROOT, ['HEAD']) ? 'HEAD' : commit.slice(0, 10)
+  return `${advice}:\n${unbroken(`git restore --source=${source} ${path}`)}`
 }
 
 export async function compileWithBug(bug: GalleryBug): Promise<string> {

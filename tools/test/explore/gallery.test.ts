@@ -65,7 +65,7 @@ test('a diff that no longer applies is rejected by name', () => {
   const bug = findGalleryBug('figure-8')
   const diff = bug.diff.replace('this.majority() - 1', 'this.plurality() - 1')
   expect(() => applyBug({ ...bug, diff })).toThrow(
-    'tools/gallery/figure-8.diff no longer applies to part2/src/raft.ts',
+    /figure-8 no longer applies, because part2\/src\/raft.ts .* restore the file/,
   )
 })
 
