@@ -2,7 +2,7 @@
  * Corrupt snapshot files. Either the server falls back to an older snapshot with a
  * warning, or a StorageError explains the problem. In both cases no file is modified.
  */
-import fs, {
+import {
   copyFileSync,
   existsSync,
   mkdtempSync,
@@ -11,7 +11,6 @@ import fs, {
   rmSync,
   writeFileSync,
 } from 'node:fs'
-import { syncBuiltinESMExports } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
@@ -21,10 +20,10 @@ import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import type { LogEntry, Position } from '../../src/raft.ts'
 import { SnapshotFileReader } from '../../src/snapshot-file.ts'
 import { FileStorage, type PersistentState, StorageError } from '../../src/storage.ts'
+import { skipFsync } from '../support/skip-fsync.ts'
 
 // Use a RAM disk if there is one, because a shared disk is slow.
 const tempRoot = existsSync('/dev/shm') ? '/dev/shm' : tmpdir()
-const { fsyncSync, fdatasyncSync } = fs
 const EARLIER_SNAPSHOT: Position = { index: 3, term: 1 }
 const LATEST_SNAPSHOT: Position = { index: 6, term: 2 }
 
@@ -32,12 +31,8 @@ let folder: string
 let file: string
 let latestFile: string
 
-// Real fsyncs are unnecessary here.
-beforeAll(() => stubFsync({ fsyncSync: () => {}, fdatasyncSync: () => {} }))
-afterAll(() => {
-  stubFsync({ fsyncSync, fdatasyncSync })
-  rmSync(folder, { recursive: true })
-})
+beforeAll(skipFsync)
+afterAll(() => rmSync(folder, { recursive: true }))
 
 /** Each test starts with a snapshot up to entry 6 and a log that continues from it. */
 beforeEach(() => {
@@ -46,11 +41,6 @@ beforeEach(() => {
   file = join(folder, 'raft.log')
   latestFile = `${file}.snapshot-6`
 })
-
-function stubFsync(stubs: Partial<typeof fs>): void {
-  Object.assign(fs, stubs)
-  syncBuiltinESMExports()
-}
 
 const entriesAfter = (index: number, ...terms: number[]): LogEntry[] =>
   terms.map((term, i) => ({ command: `${index + 1 + i} of ${term}`, term }))

@@ -1,15 +1,14 @@
 /** A snapshot is restored exactly as the state machine wrote it, or not at all. */
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as fc from 'fast-check'
 import { seeded } from 'tools/harness'
-import { afterEach, describe, expect, test } from 'vitest'
+import { afterEach, beforeAll, describe, expect, test } from 'vitest'
 import { Snapshots } from '../../src/snapshots.ts'
 import { FileStorage, MemoryStorage, StorageError } from '../../src/storage.ts'
+import { skipFsync } from '../support/skip-fsync.ts'
 
-// A RAM disk, where there is one, makes fsync cheap.
-const TEMP_ROOT = existsSync('/dev/shm') ? '/dev/shm' : tmpdir()
 const LOG = [{ term: 1, command: 'x=1' }]
 const TIMEOUT_MS = 60_000
 const replicas: Replica[] = []
@@ -17,7 +16,7 @@ const replicas: Replica[] = []
 type Backend = 'MemoryStorage' | 'FileStorage'
 
 class Replica {
-  readonly folder = mkdtempSync(join(TEMP_ROOT, 'raft-integrity-'))
+  readonly folder = mkdtempSync(join(tmpdir(), 'raft-integrity-'))
   readonly file = join(this.folder, 'raft.log')
   storage: MemoryStorage | FileStorage
   snapshots: Snapshots
@@ -87,6 +86,7 @@ function removeReplicas(): void {
   }
 }
 
+beforeAll(skipFsync)
 afterEach(removeReplicas)
 
 function expectRestored({ chunks, snapshots }: Replica, text: string): void {
