@@ -4,12 +4,13 @@ import { applyPatch, parsePatch } from 'diff'
 import { UsageError } from '../cli/exit.ts'
 import { ROOT } from '../cli/root.ts'
 import { unbroken } from '../cli/wrap.ts'
-import { RELEASES } from '../exercise/released-versions.ts'
 import { compilePart } from './compile.ts'
-import { editedSources, lastTutorialCommit, sharedCommit } from './edited.ts'
+import { restoreCommand } from './edited.ts'
 
 /** Holds one file per bug, with a short description and a diff. */
 const GALLERY_DIR = join(ROOT, 'tools/gallery')
+/** How far back to look for a file as it was before a reader's edits. */
+const MAX_READER_COMMITS = 20
 
 const GROUPS = [
   'elections',
@@ -88,11 +89,32 @@ function listBugNames(folder: string): string[] {
  * @throws UsageError if the diff no longer applies.
  */
 export function applyBug({ name, path, diff }: GalleryBug): string {
-  const text = applyPatch(readFileSync(join(ROOT, path), 'utf8'), diff)
+  const text = patch(readFileSync(join(ROOT, path), 'utf8'), diff)
   if (text !== false) return text
-  throw new UsageError(
-    `the bug ${name} no longer applies, because ${path} has been edited. ` +
-      restoreAdvice(path),
+  const advice =
+    restoreAdvice(path, diff, MAX_READER_COMMITS) ??
+    'If you have edited that file, restore it from a fresh download.'
+  throw new UsageError(`the bug ${name} no longer applies to ${path}. ${advice}`)
+}
+
+/** Formatters disagree about spaces, even with the same settings. */
+function patch(text: string, diff: string): string | false {
+  const squeeze = (line = '') => line.replace(/\s/g, '')
+  return (
+    applyPatch(text, diff) ||
+    applyPatch(text, diff, {
+      compareLine: (_number, line, _sign, wanted) => squeeze(line) === squeeze(wanted),
+    })
+  )
+}
+
+function restoreAdvice(path: string, diff: string, maxCommits: number): string | null {
+  const fits = (text: string) => patch(text, diff) !== false
+  const command = restoreCommand(ROOT, path, fits, maxCommits)
+  return (
+    command &&
+    'Your edits are in the way. Copy any that you want to keep, and then restore ' +
+      `the file:\n${unbroken(command)}`
   )
 }
 
@@ -105,22 +127,11 @@ export function portBugToPart(part: string, bug: GalleryBug): GalleryBug {
   if (part === bug.part) return bug
   const path = bug.path.replace(bug.part, part)
   const text = existsSync(join(ROOT, path)) ? readFileSync(join(ROOT, path), 'utf8') : ''
-  if (applyPatch(text, bug.diff) !== false) return { ...bug, part, path }
-  const advice = editedSources(ROOT, part).includes(path)
-    ? `, perhaps because ${path} has been edited. ${restoreAdvice(path)}`
-    : ''
-  throw new UsageError(
-    `the bug ${bug.name} belongs to ${bug.part} and does not apply to ${part}${advice}`,
-  )
-}
-
-/** A plain `git restore` would leave an edit that is staged or committed. */
-function restoreAdvice(path: string): string {
-  const commit = lastTutorialCommit(ROOT, path.split('/')[0] ?? '', RELEASES)
-  const advice = 'Copy any edits that you want to keep, and then restore the file'
-  if (commit === null) return `${advice} from a fresh download.`
-  const source = commit === sharedCommit(ROOT, ['HEAD']) ? 'HEAD' : commit.slice(0, 10)
-  return `${advice}:\n${unbroken(`git restore --source=${source} ${path}`)}`
+  if (patch(text, bug.diff) !== false) return { ...bug, part, path }
+  const problem = `the bug ${bug.name} belongs to ${bug.part} and does not apply to ${part}`
+  // Further back, it might fit an old version of our own.
+  const advice = restoreAdvice(path, bug.diff, 1)
+  throw new UsageError(advice ? `${problem}. ${advice}` : problem)
 }
 
 export async function compileWithBug(bug: GalleryBug): Promise<string> {

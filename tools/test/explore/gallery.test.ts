@@ -61,11 +61,18 @@ test('invalid gallery files are reported, and the valid ones still load', () => 
   }
 })
 
-test('a diff that no longer applies is rejected by name', () => {
+test('a diff still applies if only spaces differ', () => {
+  const bug = findGalleryBug('written-not-synced')
+  const diff = bug.diff.replace('; )', ';)')
+  expect(diff).not.toBe(bug.diff)
+  expect(applyBug({ ...bug, diff })).toBe(applyBug(bug))
+})
+
+test('a diff that no longer applies is rejected by name', { tags: 'slow' }, () => {
   const bug = findGalleryBug('figure-8')
   const diff = bug.diff.replace('this.majority() - 1', 'this.plurality() - 1')
   expect(() => applyBug({ ...bug, diff })).toThrow(
-    /figure-8 no longer applies, because part2\/src\/raft.ts .* restore the file/,
+    /figure-8 no longer applies to part2\/src\/raft.ts.* restore it/,
   )
 })
 
