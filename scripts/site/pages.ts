@@ -1,10 +1,10 @@
 /** Lists the site's generated pages, and says where each one is cached. */
 import { createHash } from 'node:crypto'
-import { readdirSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ROOT } from '../../tools/src/cli/root.ts'
 import { cacheFolder } from '../../tools/src/cli/writable.ts'
-import { listFilesRecursively } from '../../tools/src/parts/files.ts'
+import { listFilesRecursively, listFolder } from '../../tools/src/parts/files.ts'
 import { allExamples, type Example } from './examples.ts'
 
 interface PageLocation {
@@ -49,7 +49,7 @@ export function chapterDiff(file: string): PartDiff | null {
 
 export function listPages(): PageList {
   const cache = join(cacheFolder('site'), codeFingerprint())
-  const pages = readdirSync(join(ROOT, 'docs'))
+  const pages = listFolder(join(ROOT, 'docs'))
     .filter((file) => file.endsWith('.md'))
     .flatMap((file) => pagesFor(file, cache))
   const unique = new Map(pages.map((page) => [page.path, page]))
@@ -81,7 +81,7 @@ function examplesIn(file: string): Example[] {
 }
 
 function codeFingerprint(): string {
-  const folders = readdirSync(ROOT)
+  const folders = listFolder(ROOT)
     .filter((name) => /^part\d+$/.test(name))
     .flatMap((part) => [`${part}/src`, `${part}/test`])
   const files = [...folders, 'tools/src', 'scripts/site'].flatMap((folder) =>

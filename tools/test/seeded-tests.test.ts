@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { parseSync, type Span, Visitor } from 'oxc-parser'
 import { expect, test } from 'vitest'
 import { ROOT } from '../src/cli/root.ts'
+import { listFilesRecursively } from '../src/parts/files.ts'
 
 /** It advances the seed that it gets from `seeded`, and has its own tests. */
 const FUZZ_HELPER = join('tools', 'test', 'fuzz', 'fuzz.ts')
@@ -40,8 +41,8 @@ test('every property test has a fixed seed and a fixed number of runs', () => {
   const files = readdirSync(ROOT)
     .filter((name) => /^(part\d+|tools|playground)$/.test(name))
     .flatMap((name) =>
-      readdirSync(join(ROOT, name, 'test'), { recursive: true, encoding: 'utf8' }).map(
-        (file) => join(name, 'test', file),
+      listFilesRecursively(join(ROOT, name, 'test')).map((file) =>
+        join(name, 'test', file),
       ),
     )
     .filter((file) => file.endsWith('.ts'))

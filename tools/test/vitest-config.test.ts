@@ -25,6 +25,7 @@ const PARTLY_SLOW_TESTS = `${PASSING_TEST}
 const tagged = (tag: string, source: string) => `// @module-${'tag'} ${tag}\n${source}`
 const FILES = {
   'part1/test/election.test.ts': PARTLY_SLOW_TESTS,
+  'part1/test/._election.test.ts': '\0\x05 left by macOS',
   'part1/test/operation/processes.test.ts': tagged('slow', PASSING_TEST),
   'part2/test/rules.test.ts': FLAKY_TEST,
   'part2/test/server.test.ts': tagged('real-time', FLAKY_TEST),

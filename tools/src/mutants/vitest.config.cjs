@@ -4,7 +4,7 @@
  */
 module.exports = {
   test: {
-    include: ['test/**/*.test.ts'],
+    include: ['test/**/[^.]*.test.ts'],
     // Child processes don't see the mutation, and they are slow.
     exclude: ['test/**/{processes,file-lock}.test.ts'],
     strictTags: false,

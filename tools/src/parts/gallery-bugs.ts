@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { applyPatch, parsePatch } from 'diff'
 import { UsageError } from '../cli/exit.ts'
@@ -6,6 +6,7 @@ import { ROOT } from '../cli/root.ts'
 import { unbroken } from '../cli/wrap.ts'
 import { compilePart } from './compile.ts'
 import { restoreCommand } from './edited.ts'
+import { listFilesRecursively } from './files.ts'
 
 /** Holds one file per bug, with a short description and a diff. */
 const GALLERY_DIR = join(ROOT, 'tools/gallery')
@@ -78,9 +79,9 @@ export function findGalleryBug(name: string): GalleryBug {
 }
 
 function listBugNames(folder: string): string[] {
-  return readdirSync(folder, { withFileTypes: true })
-    .filter((entry) => entry.isFile() && entry.name.endsWith('.diff'))
-    .map(({ name }) => name.slice(0, -'.diff'.length))
+  return listFilesRecursively(folder)
+    .filter((path) => /^[^/]*\.diff$/.test(path))
+    .map((name) => name.slice(0, -'.diff'.length))
 }
 
 /**

@@ -1,7 +1,8 @@
 /** The saved patches against the parts: the bug gallery and the correct variations. */
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { applyPatch, parsePatch, type StructuredPatch } from 'diff'
+import { listFolder } from './files.ts'
 
 const PATCH_FOLDERS = ['tools/gallery', 'tools/variations']
 
@@ -15,7 +16,7 @@ export interface PatchFile {
 
 export function readPatchFiles(root: string): PatchFile[] {
   return PATCH_FOLDERS.filter((folder) => existsSync(join(root, folder)))
-    .flatMap((folder) => readdirSync(join(root, folder)).map((f) => `${folder}/${f}`))
+    .flatMap((folder) => listFolder(join(root, folder)).map((f) => `${folder}/${f}`))
     .filter((file) => file.endsWith('.diff'))
     .map((file) => {
       const text = readFileSync(join(root, file), 'utf8')

@@ -1,8 +1,8 @@
 /** Lists what a checkout exports, without running it. */
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { parseSync } from 'oxc-parser'
-import { listFilesRecursively } from '../../src/parts/files.ts'
+import { listFilesRecursively, listFolder } from '../../src/parts/files.ts'
 import { listParts } from '../../src/parts/find.ts'
 import { itemsOf, type Surface } from './surface.ts'
 
@@ -31,7 +31,7 @@ export function exportSurface(root: string): Surface {
 /** A new export is public only if the package has it, or the docs name it. */
 export function documentedExports(root: string): Surface {
   const docs = join(root, 'docs')
-  const pages = readdirSync(docs).filter((name) => name.endsWith('.md'))
+  const pages = listFolder(docs).filter((name) => name.endsWith('.md'))
   const text = pages.map((page) => readFileSync(join(docs, page), 'utf8')).join('\n')
   const documented = new Set(text.match(/(?<=`)\w+(?=[`(<.])/g))
   return exportSurface(root).filter(

@@ -1,6 +1,6 @@
 // @module-tag slow
 /** End-to-end tests of parts-diff, from the command line to the page in a browser. */
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
@@ -16,6 +16,7 @@ import { compareParts } from '../../src/diff/compare.ts'
 import { splitLesson } from '../../src/diff/lesson.ts'
 import { fileAnchor } from '../../src/diff/links.ts'
 import { GROUPED_FILES } from '../../src/diff/outlines.ts'
+import { listFolder } from '../../src/parts/files.ts'
 import { seriousAccessibilityProblems } from '../accessibility.ts'
 import { pageTest } from '../browser/page-test.ts'
 import { runHere } from '../run-here.ts'
@@ -135,7 +136,7 @@ test.each([2, 3, 4, 5, 6, 7])(
     }
 
     const sitePages = [
-      ...readdirSync(join(ROOT, 'docs')).map((file) => file.replace(/\.md$/, '')),
+      ...listFolder(join(ROOT, 'docs')).map((file) => file.replace(/\.md$/, '')),
       ...sourcePages().map(({ slug }) => `source/${slug}`),
       ...[2, 3, 4, 5, 6, 7].map((part) => `diffs/part${part}/index`),
     ].map((name) => `../../${name}.html`)

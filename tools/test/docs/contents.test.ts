@@ -1,11 +1,12 @@
 /** The README and the site's sidebar list every page, in the same groups. */
-import { readdirSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { CHAPTERS, GUIDES } from '../../../docs/.vitepress/sidebar.ts'
 import { DOCS_DIR, sourcePageFor } from '../../../docs/.vitepress/source-pages.ts'
 import { fillReadingTimes } from '../../../scripts/docs/reading-times.ts'
 import { parseHeadings, parseLinks } from '../../src/markdown/read.ts'
+import { listFolder } from '../../src/parts/files.ts'
 
 const README = readFileSync(join(DOCS_DIR, '../README.md'), 'utf8')
 
@@ -28,7 +29,7 @@ function pagesUnder(heading: string): string[] {
 
 test('the sidebar lists every page', () => {
   const listed = [...CHAPTERS, ...GUIDES.flatMap(({ items }) => items)]
-  const pages = readdirSync(DOCS_DIR)
+  const pages = listFolder(DOCS_DIR)
     .filter((name) => name.endsWith('.md') && name !== 'index.md')
     .map((name) => siteLink(`docs/${name}`))
   expect(pages.filter((page) => !listed.some(({ link }) => link === page))).toEqual([])

@@ -1,8 +1,9 @@
 /** The gallery's counterpart: correct solutions that are written differently from ours. */
-import { readdirSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { applyPatch, parsePatch, type StructuredPatch } from 'diff'
 import { ROOT } from '../../src/cli/root.ts'
+import { listFolder } from '../../src/parts/files.ts'
 
 const VARIATIONS_DIR = join(ROOT, 'tools/variations')
 
@@ -15,7 +16,7 @@ export interface Variation {
 }
 
 export function variationNames(): string[] {
-  return readdirSync(VARIATIONS_DIR)
+  return listFolder(VARIATIONS_DIR)
     .filter((file) => file.endsWith('.diff'))
     .map((file) => basename(file, '.diff'))
     .sort()

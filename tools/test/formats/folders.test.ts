@@ -2,13 +2,14 @@
 /**
  * Which parts can open which data directories. The samples date from December 22, 2026.
  */
-import fs, { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import fs, { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pino } from 'pino'
 import { afterAll, expect, test, vi } from 'vitest'
 import { ROOT } from '../../src/cli/root.ts'
+import { listFolder } from '../../src/parts/files.ts'
 import { freePorts } from '../../src/processes/ports.ts'
 import { runHere } from '../run-here.ts'
 
@@ -56,7 +57,7 @@ async function startPart(part: string, folder: string, joinAddresses: string[] =
 }
 
 const readContents = (folder: string) =>
-  readdirSync(folder).map((name) => [name, readFileSync(join(folder, name), 'latin1')])
+  listFolder(folder).map((name) => [name, readFileSync(join(folder, name), 'latin1')])
 
 test.each(combinations)(
   'given a directory from %s, %s loads all of it or changes nothing',
@@ -162,7 +163,7 @@ test.each(Object.keys(COMPATIBLE_PARTS))(
       syncBuiltinESMExports()
     }
     expect(synced).toEqual(new Set([parent, join(parent, 'data')]))
-    expect(readdirSync(join(parent, 'data'))).toEqual(['0'])
+    expect(listFolder(join(parent, 'data'))).toEqual(['0'])
     // An impossible path fails immediately.
     expect(() => makeFolder('/dev/null/data')).toThrow(/ENOTDIR/)
   },

@@ -1,11 +1,12 @@
 /** Files that only GitHub and similar hosts read, so we can't run them. */
-import { readdirSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type * as Parser from '@actions/workflow-parser'
 import { build } from 'esbuild'
 import { expect, test } from 'vitest'
 import { parse } from 'yaml'
+import { listFolder } from '../../src/parts/files.ts'
 
 const ROOT = join(import.meta.dirname, '../../..')
 const WORKFLOWS_DIR = '.github/workflows'
@@ -23,7 +24,7 @@ async function loadParser(): Promise<typeof Parser> {
   return import(`data:text/javascript;base64,${Buffer.from(code).toString('base64')}`)
 }
 
-const workflows = readdirSync(join(ROOT, WORKFLOWS_DIR))
+const workflows = listFolder(join(ROOT, WORKFLOWS_DIR))
 
 test('the workflows match GitHub’s schema', { tags: 'slow' }, async () => {
   const { NoOperationTraceWriter, parseWorkflow } = await loadParser()

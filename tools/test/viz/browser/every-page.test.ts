@@ -1,7 +1,7 @@
 // @module-tag slow
 // @module-tag real-time
 /** The first screen of every gallery bug, and of every scenario in part 7. */
-import { createReadStream, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { createReadStream, readFileSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { execa } from 'execa'
@@ -9,6 +9,7 @@ import type { Page } from 'playwright-core'
 import { expect } from 'vitest'
 import { ROOT } from '../../../src/cli/root.ts'
 import { writeTimeline } from '../../../src/explore/timeline.ts'
+import { listFolder } from '../../../src/parts/files.ts'
 import { readGallery } from '../../../src/parts/gallery-bugs.ts'
 import { writeTimelines } from '../../../src/viz/index.ts'
 import { findConflict } from '../../../src/viz/page/narrative/conflict.ts'
@@ -78,7 +79,7 @@ for (const { name } of readGallery().mistakes) {
   )
 }
 
-const scenarioFiles = readdirSync(join(ROOT, 'part7/test')).filter(
+const scenarioFiles = listFolder(join(ROOT, 'part7/test')).filter(
   (file) =>
     file.endsWith('.test.ts') &&
     /scenario\(|Harness\.create/i.test(

@@ -1,11 +1,12 @@
 // @module-tag slow
 /** The page's facts agree with the simulator, in the gallery's bugs and the parts' scenarios. */
-import { readdirSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import { expect, test } from 'vitest'
 import { ROOT } from '../../../src/cli/root.ts'
 import { runSchedule } from '../../../src/explore/run.ts'
+import { listFolder } from '../../../src/parts/files.ts'
 import { readGallery } from '../../../src/parts/gallery-bugs.ts'
 import { evidenceOf } from '../../../src/simulator/evidence.ts'
 import type { Citation } from '../../../src/testlog/evidence.ts'
@@ -85,12 +86,12 @@ test('the facts of a sample of scenarios', async () => {
     expect(checked).toContain(fact)
 })
 
-for (const part of readdirSync(ROOT).filter((name) => /^part\d+$/.test(name))) {
+for (const part of listFolder(ROOT).filter((name) => /^part\d+$/.test(name))) {
   test(`the facts of ${part}’s scenarios`, {
     tags: ['exhaustive'],
     timeout: 1_800_000,
   }, async () => {
-    const files = readdirSync(join(ROOT, part, 'test'))
+    const files = listFolder(join(ROOT, part, 'test'))
       // Its data center gives the simulator no view of the servers to compare with.
       .filter((file) => file !== 'operator-mistakes.test.ts')
       .map((file) => `${part}/test/${file}`)
