@@ -25,6 +25,7 @@ import { EventTable } from './table.ts'
 import { floorIndex, type MarkKind, NONE, type Timeline } from './timeline.ts'
 import { Toolbar } from './toolbar.ts'
 import { readHash, readTime, writeHash } from './url-hash.ts'
+import { UrlWriter } from './url-writer.ts'
 import type { ViewMode } from './view-mode.ts'
 
 /** Debounce delay for writing the view to the URL hash. */
@@ -61,6 +62,9 @@ export class App {
   /** The hash last written or shown, used to detect outside changes. */
   private knownHash: string | null = null
   private hashTimer = 0
+  private readonly url = new UrlWriter(() => {
+    this.knownHash = location.hash
+  })
   private searchCount = 0
 
   private readonly overview: Overview
@@ -313,17 +317,10 @@ export class App {
 
   /** Selects a row that may be far away, so that the browser's Back returns from it. */
   private jumpTo(row: number, withSummary = false): void {
-    const isNewPlace = row !== this.selected && this.rememberPlace()
+    const isJump = row !== this.selected
+    if (isJump) this.writeView()
     this.select(row, withSummary)
-    if (isNewPlace) this.writeView()
-  }
-
-  /** Starts a new history entry. @returns false for a live run, which has no history. */
-  private rememberPlace(): boolean {
-    if (this.live) return false
-    this.writeView()
-    history.pushState(null, '', location.hash)
-    return true
+    if (isJump) this.writeView(true)
   }
 
   private setSelected(row: number, withSummary = false): void {
@@ -372,11 +369,12 @@ export class App {
   /** @param isJump false while a drag or a held key goes on. */
   private goTo(row: number, isJump = false): void {
     this.stopFollowing()
-    if (isJump) this.rememberPlace()
+    if (isJump) this.writeView()
     this.scrollToRow(row)
     const position = Math.max(0, this.layout.positionOf(row))
     const visibleRow = this.layout.rows[position]
     if (visibleRow !== undefined) this.setSelected(visibleRow)
+    if (isJump) this.writeView(true)
   }
 
   private scrollToRow(row: number): void {
@@ -483,12 +481,13 @@ export class App {
   }
 
   private saveHash(): void {
-    if (this.live) return
     clearTimeout(this.hashTimer)
     this.hashTimer = window.setTimeout(() => this.writeView(), HASH_DELAY_MS)
   }
 
-  private writeView(): void {
+  /** @param isJump starts a new history entry. */
+  private writeView(isJump = false): void {
+    if (this.live) return
     // A hashchange event is pending. Don't overwrite the new hash before it's handled.
     if (location.hash !== this.knownHash) return
     const [top] = this.table.inSight
@@ -500,8 +499,7 @@ export class App {
       look: this.chosenViewMode,
       filters: this.filters,
     })
-    history.replaceState(null, '', hash)
-    this.knownHash = location.hash
+    this.url.write(hash, isJump)
   }
 
   private commands(): KeyCommand[] {
