@@ -20,7 +20,7 @@ jobs:
       - id: list
         run: |
           names=$(ls -d exercises/part*/ 2>/dev/null | xargs -rn1 basename |
-            jq -Rnc '[inputs]')
+            jq -Rnc '[inputs | select(test("-before-[0-9]+$") | not)]')
           echo "names=$names" >> "$GITHUB_OUTPUT"
   grade:
     needs: exercises

@@ -12,6 +12,7 @@ import {
   serveImagesFromRoot,
   type Token,
 } from './images.ts'
+import { alsoListenOnIpv4 } from './ipv4.ts'
 import { findRepository, showCloneCommands } from './repository.ts'
 import { anchorGlossaryEntries, miniSearch } from './search.ts'
 import { sharedFiles } from './shared-files.ts'
@@ -72,7 +73,13 @@ export default defineConfig({
     docFooter: { prev: 'Previous', next: 'Next' },
   },
   vite: {
-    plugins: [withoutNode(), sharedFiles(), mistakes(), generatedPages.plugin()],
+    plugins: [
+      withoutNode(),
+      sharedFiles(),
+      mistakes(),
+      generatedPages.plugin(),
+      alsoListenOnIpv4(),
+    ],
     // The dev server reloads the page whenever it meets a new dependency, so it looks for
     // them all at startup. Its scan follows imports, but not `new Worker()`.
     optimizeDeps: {
