@@ -16,9 +16,10 @@ if (major < 20 || (major === 20 && minor < 19)) {
 if (major === 21 || (major === 22 && minor < 2))
   fail(`Node ${process.version} has no CRC-32. Install 22.2 or later from nodejs.org.`)
 
-const { realpathSync } = require('node:fs')
+const { closeSync, openSync, realpathSync } = require('node:fs')
 const { runMain } = require('node:module')
 const { dirname, resolve } = require('node:path')
+const { isatty } = require('node:tty')
 const { install } = require('./install.cjs')
 
 const IS_WINDOWS = process.platform === 'win32'
@@ -32,6 +33,7 @@ const ROOT = canonical(dirname(__dirname))
  */
 async function launch(file, args) {
   if (IS_WINDOWS) checkDeletion(file, args)
+  else if (!isatty(1)) process.on('exit', leaveTerminalAlone)
   // Windows links packages with junctions, which hold absolute paths.
   await install(ROOT, IS_WINDOWS ? ROOT : '').catch((error) =>
     fail(
@@ -55,6 +57,20 @@ async function launch(file, args) {
   }
   // With `import`, a program whose top-level await never settles would exit with 0.
   runMain()
+}
+
+/**
+ * On exit, Node restores the terminal settings that it saw at startup. In `… | less`,
+ * those may be the pager's, with echo off. Node skips a descriptor that has been reopened.
+ */
+function leaveTerminalAlone() {
+  for (const fd of [0, 2].filter(isatty)) {
+    closeSync(fd)
+    try {
+      // This takes the freed number, so that an uncaught error still gets printed.
+      openSync('/dev/tty', 'r+')
+    } catch {}
+  }
 }
 
 /**

@@ -42,6 +42,17 @@ describe.runIf(process.platform === 'linux')('in an 80×24 terminal', () => {
   afterEach(() => scratch.undo())
   afterAll(() => scratch.remove())
 
+  test('a piped command leaves the terminal as its pager left it', async () => {
+    // A pager turns echo off before the command starts, and on again before it ends.
+    scratch.write('piped.cjs', [
+      "require('node:child_process').execSync('stty echo </dev/tty')",
+      "throw new Error('still printed')",
+    ])
+    const terminal = start('stty -echo; node scripts/run.cjs piped.cjs | cat; stty -a')
+    await terminal.exit()
+    expect(terminal.scrollback()).toMatch(/Error: still printed.*\secho\s/s)
+  })
+
   test('the first log is in color, and wraps under its text', async () => {
     const terminal = start("./dotest.sh part1 'comes back' --no-open")
     expect(await terminal.exit()).toEqual({
