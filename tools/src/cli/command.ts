@@ -1,8 +1,9 @@
 import { basename } from 'node:path'
-import { Command, InvalidArgumentError } from 'commander'
+import { Command, InvalidArgumentError, type ParseOptionsResult } from 'commander'
 import type { InputLimits } from './input-limits.ts'
+import { describeLostOptions, isNpmScript } from './npm-options.ts'
 import { describeIntegerRange, parseInteger } from './numbers.ts'
-import { printError } from './print.ts'
+import { markScreen, printError } from './print.ts'
 import { unbroken } from './wrap.ts'
 
 /**
@@ -14,11 +15,28 @@ export function invocationName(repoCommand: string): string {
   return name.startsWith('raft-') ? name : repoCommand
 }
 
+/** Warns about options that npm kept, before their absence can cause an error. */
+class Program extends Command {
+  override parseOptions(args: string[]): ParseOptionsResult {
+    const { argv, env } = process
+    const warning =
+      isNpmScript(argv[1] ?? '', env) && describeLostOptions(this, args, env)
+    if (warning) {
+      const hasScrolledOff = markScreen()
+      printError(warning)
+      process.once('exit', () => {
+        if (hasScrolledOff(1)) printError(`\n${warning}`)
+      })
+    }
+    return super.parseOptions(args)
+  }
+}
+
 /**
  * Creates a Commander program that throws instead of exiting. Parse it inside `runMain`.
  */
 export function createProgram(name: string): Command {
-  return new Command(name).exitOverride().configureOutput({
+  return new Program(name).exitOverride().configureOutput({
     outputError: (text) => {
       const advice = unbroken(`(see ${name} --help)`)
       printError(`${text.trim().replaceAll('\n', ' ')} ${advice}`)
