@@ -22,6 +22,8 @@ test.each(['part1', 'part2', 'part3'])('%s names no path outside itself', (part)
 test.each([1, 2, 3, 4, 5, 6, 7])('part%i has the repository’s compiler options', (n) => {
   const { paths: _, ...options } = JSON.parse(read('tsconfig.json')).compilerOptions
   expect(JSON.parse(read(`part${n}/tsconfig.json`)).compilerOptions).toEqual(options)
+  // Exercises get these options, and have carried-over code below a `throw`.
+  expect(options.allowUnreachableCode).toBe(true)
 })
 
 test('npm test in a copy runs that copy, and stops a loop', {

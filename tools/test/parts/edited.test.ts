@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { lastTutorialCommit } from '../../src/parts/edited.ts'
+import { lastTutorialCommit, restoreCommand } from '../../src/parts/edited.ts'
 
 test('a reader’s edits start after our last commit, or after a copy’s first', () => {
   const cwd = mkdtempSync(join(tmpdir(), 'raft-edited-'))
@@ -21,4 +21,9 @@ test('a reader’s edits start after our last commit, or after a copy’s first'
   })
   expect(lastTutorialCommit(cwd, 'part1', [first])).toBe(ours)
   expect(lastTutorialCommit(cwd, 'part1', ['0'.repeat(40)])).toBe(first)
+  const restore = (wanted: string) =>
+    restoreCommand(cwd, 'part1/src/raft.ts', (text) => text === wanted, 5)
+  expect(restore('2')).toBe('git restore part1/src/raft.ts')
+  expect(restore('1')).toContain(`git restore --source=${ours?.slice(0, 4)}`)
+  expect(restore('3')).toBeNull()
 })
