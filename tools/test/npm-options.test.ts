@@ -9,6 +9,7 @@ function suggestion(args: string, config: object) {
   const program = createProgram('npm run x --')
     .option('--force')
     .option('--no-open')
+    .option('--class <dir>')
     .option('--seeds <n>', '', integerOption(1))
     .option('-o, --out-dir <dir>')
   program.command('run').option('--all')
@@ -23,6 +24,7 @@ test.each([
   ['5 part1', { seeds: true }, 'part1 --seeds 5'],
   ['out exercises/part1', { o: true }, 'exercises/part1 --out-dir out'],
   ['part1', { out_dir: 'a b' }, "part1 --out-dir 'a b'"],
+  ['part1 dir', { long: true, all: true }, 'part1 --class dir'],
   ['run', { all: true }, 'run --all'],
   ['out a.log', { out_dir: true }, '… --out-dir <dir>'],
 ])('when npm passes "%s" and keeps %o, we suggest %s', (args, config, expected) => {

@@ -53,6 +53,9 @@ function flagsOf({ long, short }: Option): string[] {
 }
 
 function npmValue(option: Option, env: NodeJS.ProcessEnv): string | undefined {
+  // npm reads this one as its own short options, among them -l and -a.
+  if (option.long === '--class' && env.npm_config_long && env.npm_config_all)
+    return 'true'
   const isOff = (value: string) => value === '' || value === 'false'
   return flagsOf(option)
     .map((flag) => flag.replace(/^--?(no-)?/, '').replaceAll('-', '_'))
