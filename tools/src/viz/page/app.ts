@@ -25,7 +25,7 @@ import { EventTable } from './table.ts'
 import { floorIndex, type MarkKind, NONE, type Timeline } from './timeline.ts'
 import { Toolbar } from './toolbar.ts'
 import { readHash, readTime, writeHash } from './url-hash.ts'
-import { UrlWriter } from './url-writer.ts'
+import { writeUrl } from './url-writer.ts'
 import type { ViewMode } from './view-mode.ts'
 
 /** Debounce delay for writing the view to the URL hash. */
@@ -62,9 +62,6 @@ export class App {
   /** The hash last written or shown, used to detect outside changes. */
   private knownHash: string | null = null
   private hashTimer = 0
-  private readonly url = new UrlWriter(() => {
-    this.knownHash = location.hash
-  })
   private searchCount = 0
 
   private readonly overview: Overview
@@ -499,7 +496,9 @@ export class App {
       look: this.chosenViewMode,
       filters: this.filters,
     })
-    this.url.write(hash, isJump)
+    writeUrl(hash, isJump, () => {
+      this.knownHash = location.hash
+    })
   }
 
   private commands(): KeyCommand[] {

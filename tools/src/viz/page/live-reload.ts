@@ -1,7 +1,7 @@
 /** Reloads the page whenever `dotest.sh --watch` reruns the test. */
 import { anchorForRow, findNearestRow } from './event-anchor.ts'
 import type { Timeline } from './timeline.ts'
-import { UrlWriter } from './url-writer.ts'
+import { writeUrlNow } from './url-writer.ts'
 
 /** The sessionStorage key for the selected event's anchor. */
 const STORAGE_KEY = 'place'
@@ -26,7 +26,7 @@ export function enableLiveReload(timeline: Timeline, eventsUrl: string): void {
       sessionStorage.setItem(STORAGE_KEY, JSON.stringify(anchorForRow(timeline, row)))
     }
     for (const name of [SELECTED_PARAM, ...OTHER_ROW_PARAMS]) hash.delete(name)
-    new UrlWriter().write(`#${hash}`)
+    writeUrlNow(`#${hash}`)
     location.reload()
   }
 }
@@ -39,7 +39,7 @@ function restoreSelection(timeline: Timeline): number | null {
   if (anchor === null) return timeline.openingRow
   const row = findNearestRow(timeline, JSON.parse(anchor))
   hash.set(SELECTED_PARAM, String(row + 1))
-  new UrlWriter().write(`#${hash}`)
+  writeUrlNow(`#${hash}`)
   return row
 }
 

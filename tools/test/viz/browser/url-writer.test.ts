@@ -1,5 +1,5 @@
-import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { UrlWriter } from '../../../src/viz/page/url-writer.ts'
+import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest'
+import { writeUrl } from '../../../src/viz/page/url-writer.ts'
 
 const setHash = (_state: unknown, _title: string, hash: string) => {
   location.hash = hash
@@ -10,23 +10,24 @@ const refuse = () => {
   throw new Error('SecurityError')
 }
 
+beforeAll(() => void vi.useFakeTimers())
 beforeEach(() => {
-  vi.useFakeTimers()
+  // Refills the bucket.
+  vi.advanceTimersByTime(60_000)
   replaceState.mockReset()
   pushState.mockReset()
   vi.stubGlobal('window', globalThis)
   vi.stubGlobal('location', new URL('http://localhost/'))
   vi.stubGlobal('history', { replaceState, pushState })
 })
-afterEach(() => {
+afterAll(() => {
   vi.useRealTimers()
   vi.unstubAllGlobals()
 })
 
 test('a 30-second drag makes under 100 updates, and ends at the last URL', () => {
-  const url = new UrlWriter()
   for (let i = 1; i <= 3000; i++) {
-    url.write(`#${i}`)
+    writeUrl(`#${i}`)
     vi.advanceTimersByTime(10)
   }
   vi.runAllTimers()
@@ -36,7 +37,7 @@ test('a 30-second drag makes under 100 updates, and ends at the last URL', () =>
 
 test('a jump that the browser refuses gets its history entry later', () => {
   pushState.mockImplementationOnce(refuse)
-  new UrlWriter().write('#jump', true)
+  writeUrl('#jump', true)
   vi.runAllTimers()
   expect(location.hash).toBe('#jump')
   expect(replaceState).not.toHaveBeenCalled()
@@ -44,7 +45,7 @@ test('a jump that the browser refuses gets its history entry later', () => {
 
 test('a delayed write does not undo a navigation', () => {
   replaceState.mockImplementationOnce(refuse)
-  new UrlWriter().write('#old')
+  writeUrl('#old')
   location.hash = '#link'
   vi.runAllTimers()
   expect(location.hash).toBe('#link')
