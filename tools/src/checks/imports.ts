@@ -42,6 +42,8 @@ async function cruise(
 ): Promise<ImportReport> {
   const toolsDir = join(ROOT, 'tools')
   const options = ['--config', join(toolsDir, rulesFile), '--output-type', 'json']
+  // macOS may leave a binary ._NAME beside each file.
+  options.push('--exclude', '/[.]_')
   // It doesn't run under tsx, so it needs its own process.
   const { stdout } = await execa('depcruise', [...options, ...folders], {
     cwd: root,
