@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os'
 import { Tinypool } from 'tinypool'
 import { UsageError } from '../cli/exit.ts'
+import { noteMutedCall } from '../diagnose/mute-console.ts'
 import { TERMINATION_INVARIANT } from '../diagnose/runaway.ts'
 import { compileWorker } from './bundle.ts'
 import type { GeneratorOptions, Schedule } from './schedule.ts'
@@ -17,6 +18,8 @@ export interface SeedSearch {
   readonly keepGoing: boolean
   /** No more seeds are started after this many simulated events. */
   readonly maxEvents?: number
+  /** A replay prints the part's console output, which a search hides. */
+  readonly isReplay?: boolean
 }
 
 /** Seeds per batch, which is a few tens of ms of work. */
@@ -124,7 +127,13 @@ export class Explorer {
   /** Runs one schedule. @returns null if it violates no invariant. */
   async runSchedule(code: string, schedule: Schedule): Promise<FailingSeed | null> {
     const { seed } = schedule
-    const search = { code, keepGoing: false, generatorOptions: UNUSED_OPTIONS, schedule }
+    const search = {
+      code,
+      keepGoing: false,
+      generatorOptions: UNUSED_OPTIONS,
+      schedule,
+      isReplay: true,
+    }
     const { result } = await this.runRange(search, { from: seed, end: seed + 1 })
     return result.found[0] ?? null
   }
@@ -139,13 +148,14 @@ export class Explorer {
       new SharedArrayBuffer(Float64Array.BYTES_PER_ELEMENT),
     )
     currentSeed[0] = NOT_STARTED
-    const { code, generatorOptions, keepGoing, schedule } = search
+    const { code, generatorOptions, keepGoing, schedule, isReplay = false } = search
     const batch: Batch = {
       code,
       from,
       count: end - from,
       generatorOptions,
       keepGoing,
+      isReplay,
       at: currentSeed,
       ...(schedule && { schedule }),
     }
@@ -159,6 +169,7 @@ export class Explorer {
         signal: controller.signal,
       })
       if ('problem' in result) throw new UsageError(result.problem)
+      if (result.hasLogged) noteMutedCall()
       return { result, stuckAt: null }
     } catch (error) {
       const isOutOfMemory =

@@ -1,7 +1,7 @@
 /** The model checker's worker thread. It can be terminated at any time. */
 
 import { parentPort, workerData } from 'node:worker_threads'
-import { sendConsoleToStderr } from '../diagnose/learner-log.ts'
+import { muteConsole } from '../diagnose/mute-console.ts'
 import {
   type ModelCheckProgress,
   type ModelCheckReport,
@@ -22,10 +22,11 @@ export type ModelCheckMessage =
   | { readonly progress: ModelCheckProgress }
   | { readonly report: ModelCheckReport }
   | { readonly problem: string }
+  | { readonly hasLogged: true }
 
 const post = (message: ModelCheckMessage) => parentPort?.postMessage(message)
 
-sendConsoleToStderr()
+muteConsole(() => post({ hasLogged: true }))
 const { code, task } = workerData as ModelCheckJob
 try {
   const report = search(

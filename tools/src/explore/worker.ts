@@ -1,6 +1,7 @@
 import { isSystemError } from '../cli/exit.ts'
 import { countAborts } from '../diagnose/guard.ts'
-import { sendConsoleToStderr } from '../diagnose/learner-log.ts'
+import { releaseConsole, sendConsoleToStderr } from '../diagnose/learner-log.ts'
+import { muteConsole } from '../diagnose/mute-console.ts'
 import { takeCoverage } from '../simulator/coverage.ts'
 import type { Part } from '../simulator/index.ts'
 import { generateSchedule } from './generate.ts'
@@ -19,6 +20,7 @@ export interface Batch {
   readonly keepGoing: boolean
   /** If set, runs this instead of generating a schedule from the seed. */
   readonly schedule?: Schedule
+  readonly isReplay?: boolean
   /** The worker writes its current seed here. */
   readonly at: Float64Array
 }
@@ -44,22 +46,30 @@ export interface Tally {
   readonly found: readonly FailingSeed[]
   /** How often each coverage goal was reached, by name. */
   readonly reached: Readonly<Record<string, number>>
+  /** In a worker's reply, whether the part has called the muted console. */
+  readonly hasLogged?: boolean
 }
 
 let cachedPart: { code: string; part: Part } | null = null
+let hasLogged = false
 
 // Watch for the worker's whole lifetime, since real timers can fire between batches.
 watchUncaughtErrors()
-sendConsoleToStderr()
+muteConsole(() => {
+  hasLogged = true
+})
 
 /** Runs a batch of seeds, stopping at the first failure unless `keepGoing` is set. */
 export default async function runBatch(batch: Batch): Promise<Tally | SystemFailure> {
+  if (batch.isReplay) sendConsoleToStderr()
   try {
-    return await reusingTempDirectories(() => runSeeds(batch))
+    return { ...(await reusingTempDirectories(() => runSeeds(batch))), hasLogged }
   } catch (error) {
     // Send a string, because only an error's message survives the thread boundary.
     if (isSystemError(error)) return { problem: `system error: ${error.message}` }
     throw error
+  } finally {
+    releaseConsole()
   }
 }
 

@@ -1,5 +1,3 @@
-/** The bug gallery CLI: lists known Raft bugs and runs the explorer to find them. */
-import { Console } from 'node:console'
 import { resolve } from 'node:path'
 import { redirectTempDir } from '../cli/cleanup.ts'
 import { createProgram } from '../cli/command.ts'
@@ -12,6 +10,7 @@ import {
   printRow,
   printVerbatim,
 } from '../cli/print.ts'
+import { MUTED_CONSOLE_NOTE, muteConsole } from '../diagnose/mute-console.ts'
 import { describeScheduleSize } from '../explore/describe.ts'
 import { Explorer } from '../explore/explorer.ts'
 import { generateSchedule } from '../explore/generate.ts'
@@ -156,7 +155,7 @@ async function runCommand(
     throw new UsageError('specify either one bug name or --all')
   }
   redirectTempDir('raft-explore-')
-  globalThis.console = new Console(process.stderr)
+  muteConsole(() => printError(MUTED_CONSOLE_NOTE))
   const explorer = await Explorer.create(options.jobs)
   try {
     if (name === undefined) return await runAll(explorer, options)

@@ -13,6 +13,7 @@ import { printError, printLine, printVerbatim } from '../cli/print.ts'
 import { showProgress } from '../cli/progress.ts'
 import { ROOT } from '../cli/root.ts'
 import { writableFolder } from '../cli/writable.ts'
+import { MUTED_CONSOLE_NOTE } from '../diagnose/mute-console.ts'
 import { prepareCopy } from '../parts/prepare.ts'
 import { resolveExercise, resolveMarkedPart } from './exercise.ts'
 import { type Grade, type GradeOptions, grade } from './grade.ts'
@@ -121,6 +122,7 @@ async function gradeOnce(
     scenarioSeeds: SCENARIO_SEEDS,
     outDir,
     counterexampleSeeds: options.watch ? WATCH_SEEDS : COUNTEREXAMPLE_SEEDS,
+    onMutedOutput: () => printError(MUTED_CONSOLE_NOTE),
     ...(runner && { runner }),
   }
   let repeatHint = () => {}

@@ -2,12 +2,12 @@
 
 import { appendFileSync } from 'node:fs'
 import { beforeEach } from 'vitest'
+import { muteConsole } from '../diagnose/mute-console.ts'
 import { clearRunaway } from '../diagnose/runaway.ts'
 import { guardTests } from '../diagnose/test-setup.ts'
 import { randomStreams } from '../simulator/random.ts'
-import { console } from './silent-console.ts'
 
-globalThis.console = console
+muteConsole(() => appendFileSync(process.env.RAFT_GRADE_LOGGED ?? '', ''))
 guardTests()
 
 beforeEach(({ task }) => {

@@ -20,6 +20,7 @@ export class Trials {
   readonly location: ExerciseLocation & { readonly outDir: string }
   /** Called with the size of each batch of schedules that a search finishes. */
   onProgress: ((schedules: number) => void) | undefined
+  hasLogged = false
   private readonly plan: ExercisePlan
   private readonly patcher: SolutionPatcher | null
   private runner: SubmissionRunner | null
@@ -131,6 +132,7 @@ export class Trials {
     await this.load()
     const runner = this.runner as SubmissionRunner
     const reply = await runner.send(request, this.onProgress)
+    this.hasLogged ||= runner.hasLogged
     if (reply.kind === 'stopped') {
       this.close()
       const limitS = reply.failed.length === 0 ? RETRY_CPU_LIMIT_S : Infinity

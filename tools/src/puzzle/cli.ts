@@ -1,10 +1,9 @@
-/** The puzzle CLI: given an unnamed gallery bug and a failing run, find the line. */
-import { Console } from 'node:console'
 import { redirectTempDir } from '../cli/cleanup.ts'
 import { runMain, UsageError } from '../cli/exit.ts'
 import { openPage } from '../cli/open.ts'
-import { printLine, printVerbatim } from '../cli/print.ts'
+import { printError, printLine, printVerbatim } from '../cli/print.ts'
 import { ROOT } from '../cli/root.ts'
+import { MUTED_CONSOLE_NOTE, muteConsole } from '../diagnose/mute-console.ts'
 import { formatMs } from '../explore/report.ts'
 import { listParts } from '../parts/find.ts'
 import { explainPuzzle } from './explanation.ts'
@@ -30,8 +29,7 @@ process.exitCode = await runMain(main)
 async function main(): Promise<number> {
   const options = puzzleCommand().parse().opts<PuzzleOptions>()
   redirectTempDir('raft-puzzle-')
-  // Standard output is for results only, so a part's own output goes to standard error.
-  globalThis.console = new Console(process.stderr)
+  muteConsole(() => printError(MUTED_CONSOLE_NOTE))
   if (options.reset) return runReset(options)
   if (options.list) return listPuzzles(options)
   if (options.hint) return showHint(options)
