@@ -51,6 +51,8 @@ export function runTypeChecker(
   const options = ['--pretty', 'false', '--typeRoots', join(root, 'node_modules/@types')]
   // For one part, more threads cost CPU time and finish no sooner.
   options.push('--singleThreaded')
+  // Like the test runner, accept `./utils` for utils.ts.
+  options.push('--module', 'preserve', '--moduleResolution', 'bundler')
   const { stdout } = spawnSync(process.execPath, [tsc, '-p', project, ...options], {
     cwd: realpathSync(folder),
     encoding: 'utf8',

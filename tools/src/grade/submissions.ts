@@ -1,7 +1,8 @@
 /** Finds the code to mark among whatever a student handed in. */
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs'
-import { basename, dirname, join, parse, sep } from 'node:path'
+import { basename, dirname, join, sep } from 'node:path'
 import { UsageError } from '../cli/exit.ts'
+import { importedFiles, isScript } from '../parts/imports.ts'
 import type { Caveats } from './mark.ts'
 import { listEntries, type Student, type Upload, unopenedArchives } from './students.ts'
 
@@ -166,7 +167,9 @@ function versionsOf(
   { files }: Assignment,
 ): Map<string, string[]> {
   const isImported = (name: string) =>
-    uploads.some(({ file }) => imports(join(dir, folder, file), name))
+    uploads.some(({ file }) =>
+      importsOf(join(dir, folder, file), [...files, name]).includes(name),
+    )
   const guess = ({ name, suffixedName }: Upload) => {
     // Beside stage-1-1.ts, a file called stage-1.ts may be stage.ts after all.
     const isTaken = () => uploads.some((other) => other.name === suffixedName)
@@ -189,7 +192,8 @@ function versionsOf(
 /** Whether code can import it. Project settings in `src` would override the exercise's. */
 export function isSourceFile(name: string): boolean {
   return (
-    /\.([cm]?[jt]s|json)$/.test(name) && !/^([jt]sconfig|package)\.json$/i.test(name)
+    (isScript(name) || name.endsWith('.json')) &&
+    !/^([jt]sconfig|package)\.json$/i.test(name)
   )
 }
 
@@ -206,10 +210,9 @@ function lookalikeOf(name: string, files: readonly string[]): string | undefined
     .sort((a, b) => b.length - a.length)[0]
 }
 
-function imports(path: string, name: string): boolean {
-  if (!isSourceFile(path) || statSync(path).size > MAX_SEARCHED_BYTES) return false
-  const text = readFileSync(path, 'utf8')
-  return [...`.'"\``].some((end) => text.includes(`./${parse(name).name}${end}`))
+function importsOf(path: string, siblings: readonly string[]): string[] {
+  if (!isSourceFile(path) || statSync(path).size > MAX_SEARCHED_BYTES) return []
+  return importedFiles(siblings, basename(path), readFileSync(path, 'utf8'))
 }
 
 /** Prefers a whole copy to stray files, then an exercise to what is in or around it. */

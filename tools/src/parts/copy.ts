@@ -3,6 +3,7 @@ import { readFileSync, realpathSync, writeFileSync } from 'node:fs'
 import { dirname, join, posix, sep } from 'node:path'
 import { relativePath } from '../cli/platform.ts'
 import { findSource, listFilesRecursively } from './files.ts'
+import { filesInSrc, resolveImport, specifierFor } from './imports.ts'
 
 /** Adjusts the tests' relative imports of the repository for the copy's deeper path. */
 export function fixTestImports(root: string, folder: string): void {
@@ -29,27 +30,16 @@ export function sourceInCopy(
   copyDir: string,
   { path, from }: { readonly path: string; readonly from: string },
 ): string | null {
-  if (path.startsWith('.') && join(from, sep).startsWith(join(copyDir, 'src', sep)))
-    return withCorrectCase(join(copyDir, 'src'), join(from, path))
+  if (path.startsWith('.') && join(from, sep).startsWith(join(copyDir, 'src', sep))) {
+    const importer = `${relativePath(copyDir, from)}/index.ts`
+    const file = resolveImport(filesInSrc(copyDir), importer, path)
+    return file && join(copyDir, file) !== join(from, path) ? join(copyDir, file) : null
+  }
   const relativeToPart = (file: string) => relativePath(partDir, file)
   const file = relativeToPart(join(from, path))
   const isFromTest = path.startsWith('.') && /^test(\/|$)/.test(relativeToPart(from))
   if (!isFromTest || !file.startsWith('src/')) return null
   return join(copyDir, findSource(copyDir, file) ?? file)
-}
-
-/**
- * On Windows, `./Utils.ts` finds utils.ts, and that code must get the same grade on Linux.
- *
- * @returns null unless the import is wrong in its case alone.
- */
-function withCorrectCase(src: string, imported: string): string | null {
-  const stemOf = (file: string): string => file.replace(/(\/index)?\.[jt]s$/, '')
-  const stem = stemOf(relativePath(src, imported))
-  const matches = listFilesRecursively(src).filter(
-    (file) => stemOf(file).toLowerCase() === stem.toLowerCase(),
-  )
-  return matches[0] && !matches.map(stemOf).includes(stem) ? join(src, matches[0]) : null
 }
 
 /**
@@ -65,8 +55,6 @@ export function rewriteImportsForCopy(
 ): string {
   return text.replaceAll(/'(\.{1,2}\/[^'\n]+\.ts)'/g, (quoted, path: string) => {
     const source = findSource(copyDir, posix.join(posix.dirname(from), path))
-    if (source === null) return quoted
-    const specifier = posix.relative(posix.dirname(to), source)
-    return specifier.startsWith('.') ? `'${specifier}'` : `'./${specifier}'`
+    return source === null ? quoted : `'${specifierFor(to, source)}'`
   })
 }

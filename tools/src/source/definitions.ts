@@ -37,17 +37,6 @@ export function findSyntaxError(text: string, file: string): string | null {
   return `line ${lineAt(text, error.labels[0]?.start ?? 0)}: ${error.message}`
 }
 
-/** Maps each imported module to the text of its import statement. */
-export function findImports(text: string, file: string): Map<string, string> {
-  if (file.endsWith('.proto')) return new Map()
-  const imports = parseSync(file, text).program.body.filter(
-    (statement) => statement.type === 'ImportDeclaration',
-  )
-  return new Map(
-    imports.map(({ source, start, end }) => [source.value, text.slice(start, end)]),
-  )
-}
-
 /** The offsets of a function or method body, including its braces. */
 export interface FunctionBody {
   /** As in a `Definition`. */
