@@ -21,6 +21,8 @@ export interface Diagnosis extends Omit<Site, 'method'> {
 export interface Escape extends Diagnosis, Site {
   /** Whether it moves work out of virtual time, so that no test can be trusted. */
   readonly isDeferring: boolean
+  /** Whether it only feeds a log message or never runs, so that it explains no failure. */
+  readonly isHarmless: boolean
   /** The section of chapter 1 that explains the rule. */
   readonly heading: string
 }

@@ -1,14 +1,16 @@
 /** What counts as an escape from the simulator, and what to write instead. */
 import type { Node } from 'oxc-parser'
 import type { Escape } from './diagnosis.ts'
+import type { ParsedSources } from './harmless.ts'
 import {
   fieldsAt,
   isAwait,
+  isDeclaration,
   isInInitializer,
+  isRelativeImport,
   nameOf,
   suspends,
   type Visit,
-  walk,
 } from './syntax-tree.ts'
 
 interface Rule {
@@ -93,11 +95,11 @@ interface EscapeOptions {
 }
 
 export function escapesIn(
-  text: string,
+  sources: ParsedSources,
   file: string,
   { mayAwait, hasNow }: EscapeOptions,
 ): Escape[] {
-  const visits = walk(text, file)
+  const visits = sources.visitsOf(file)
   const shadowed = new Set(visits.flatMap(declaredName))
   const escapes = visits.flatMap((visit) => {
     const asyncKeyword = mayAwait ? null : promiseUse(visit.node)
@@ -112,10 +114,12 @@ export function escapesIn(
     )
     const problem = `${site.method} uses ${name}, ${why}`
     const heading = asyncKeyword ? 'The event loop' : 'Election timeouts'
-    return [{ ...site, fix, isDeferring, problem, heading }]
+    const isHarmless = sources.isHarmless(visit)
+    return [{ ...site, fix, isDeferring, isHarmless, problem, heading }]
   })
   // One line may use the same thing twice.
-  return [...new Map(escapes.map((each) => [each.line + each.problem, each])).values()]
+  const keyOf = (each: Escape): string => each.line + each.problem + each.isHarmless
+  return [...new Map(escapes.map((each) => [keyOf(each), each])).values()]
 }
 
 /** The advice must compile where it is given, and `this.clock` isn't available everywhere. */
@@ -169,15 +173,9 @@ function dottedName(node: Node): string | null {
 }
 
 /** A variable, parameter or function of the file's own. It hides the global. */
-function declaredName({ node, parent }: Visit): string[] {
-  const owner = parent?.node
-  if (node.type !== 'Identifier' || !owner) return []
-  const grandparent = parent.parent?.node
-  const isDeclared =
-    ('id' in owner && owner.id === node) ||
-    ('params' in owner && (owner.params as readonly Node[]).includes(node)) ||
-    grandparent?.type === 'ObjectPattern' ||
-    (grandparent?.type === 'ImportDeclaration' &&
-      grandparent.source.value.startsWith('.'))
-  return isDeclared ? [node.name] : []
+function declaredName(visit: Visit): string[] {
+  const { node, parent } = visit
+  if (node.type !== 'Identifier' || !isDeclaration(visit)) return []
+  const isImport = parent?.node.type.startsWith('Import')
+  return !isImport || isRelativeImport(visit) ? [node.name] : []
 }

@@ -2,8 +2,9 @@
  * Finds the places where a server's code escapes the simulator: real timers, clocks and
  * random numbers, which make a seed meaningless, and `await`.
  */
-import { existsSync, readFileSync } from 'node:fs'
-import { join, posix } from 'node:path'
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { filesInSrc, importedFiles, isScript } from '../parts/imports.ts'
 import { type Escape, readLines } from './diagnosis.ts'
 
 /** The modules that the simulator runs, along with whatever they import. */
@@ -13,23 +14,32 @@ const SERVICE_FILE = 'src/service.ts'
 const UNSIMULATED_PATH =
   /^src\/(operation\/|(server|client|platform|storage[\w-]*)\.ts$)/
 
-const VALUE_IMPORT = /^(?:import|export) (?!type\b)[^'"]*['"](\.[^'"]+\.ts)['"]/gm
+const TYPE_IMPORT = /^(import|export) type\b[^'"=]*['"]/gm
 const COMMENT_LINE = /^\s*(\/\/|\/?\*).*/gm
 /** Code without any of these words needs no parser, which is slow to load. */
 const NONDETERMINISM_PATTERN =
   /(?<!clock\.)\b(set|clear)(Timeout|Interval|Immediate)\b(?!\(\w+: )|\b(await|async|then|Date|performance|process|crypto|queueMicrotask)\b|Math\.random/
 
-/** @param folder a part or an exercise. */
-export async function findEscapes(folder: string): Promise<Escape[]> {
-  const raftModules = collectModules(folder, RAFT_FILE)
-  const suspects = [...simulatedSources(folder)].filter(([, text]) =>
+/**
+ * @param folder a part or an exercise.
+ * @param entryPoints functions that may run even if nothing in the folder refers to them.
+ */
+export async function findEscapes(
+  folder: string,
+  entryPoints: readonly string[] = [],
+): Promise<Escape[]> {
+  const sources = simulatedSources(folder)
+  const suspects = [...sources].filter(([, text]) =>
     NONDETERMINISM_PATTERN.test(text.replaceAll(COMMENT_LINE, '')),
   )
   if (suspects.length === 0) return []
   const { escapesIn } = await import('./escape-rules.ts')
+  const { parseSources } = await import('./harmless.ts')
+  const parsed = parseSources(folder, [...sources.keys()], entryPoints)
+  const raftModules = simulatedSources(folder, [RAFT_FILE])
   const hasNow = clockHasNow(folder)
-  return suspects.flatMap(([file, text]) =>
-    escapesIn(text, file, { mayAwait: !raftModules.has(file), hasNow }),
+  return suspects.flatMap(([file]) =>
+    escapesIn(parsed, file, { mayAwait: !raftModules.has(file), hasNow }),
   )
 }
 
@@ -40,24 +50,20 @@ function clockHasNow(folder: string): boolean {
   )
 }
 
-/** The text of the server's modules, by file. */
-export function simulatedSources(folder: string): Map<string, string> {
-  return collectModules(folder, SERVICE_FILE, collectModules(folder, RAFT_FILE))
-}
-
-/** The text of a module and of the simulated modules that it imports, by file. */
-function collectModules(
+/** The text of the server's modules and of the simulated ones that they import, by file. */
+export function simulatedSources(
   folder: string,
-  file: string,
-  sources = new Map<string, string>(),
+  roots: readonly string[] = [RAFT_FILE, SERVICE_FILE],
 ): Map<string, string> {
-  const path = join(folder, file)
-  if (sources.has(file) || UNSIMULATED_PATH.test(file) || !existsSync(path))
-    return sources
-  const text = readFileSync(path, 'utf8')
-  sources.set(file, text)
-  for (const [, specifier = ''] of text.matchAll(VALUE_IMPORT)) {
-    collectModules(folder, posix.join(posix.dirname(file), specifier), sources)
+  const files = filesInSrc(folder).filter(isScript)
+  const sources = new Map<string, string>()
+  const add = (file: string): void => {
+    if (sources.has(file) || UNSIMULATED_PATH.test(file)) return
+    const text = readFileSync(join(folder, file), 'utf8')
+    sources.set(file, text)
+    const code = text.replaceAll(COMMENT_LINE, '').replaceAll(TYPE_IMPORT, '')
+    importedFiles(files, file, code).forEach(add)
   }
+  roots.filter((file) => files.includes(file)).forEach(add)
   return sources
 }

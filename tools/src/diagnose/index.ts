@@ -16,9 +16,12 @@ export async function diagnose(
 ): Promise<string[]> {
   const escapes = await findEscapes(code.folder)
   if (!hasFailed) return formatDiagnoses('warning', escapes, code)
+  const harmless = escapes.filter(({ isHarmless }) => isHarmless)
+  const harmful = escapes.filter(({ isHarmless }) => !isHarmless)
   return [
-    ...(await describeSuspects(code, escapes, tests)),
-    ...formatDiagnoses('error', escapes, code),
+    ...(await describeSuspects(code, harmful, tests)),
+    ...formatDiagnoses('error', harmful, code),
+    ...formatDiagnoses('warning', harmless, code),
   ]
 }
 

@@ -57,7 +57,29 @@ export function fieldsAt({ node, parent }: Visit): PropertyDefinition[] {
     : []
 }
 
-function isFunction(node: Node | null): boolean {
+/** Whether the name declares a variable, parameter, function, class or import. */
+export function isDeclaration({ node, parent }: Visit): boolean {
+  if (!parent) return false
+  const owner = parent.node
+  if (owner.type === 'AssignmentPattern') return owner.left === node
+  if ('local' in owner) return owner.type !== 'ExportSpecifier' && owner.local === node
+  return (
+    ('id' in owner && owner.id === node) ||
+    ('params' in owner && (owner.params as readonly Node[]).includes(node)) ||
+    owner.type === 'ArrayPattern' ||
+    parent.parent?.node.type === 'ObjectPattern'
+  )
+}
+
+/** Whether the name is in an import of one of the learner's files. */
+export function isRelativeImport({ parent }: Visit): boolean {
+  const statement = parent?.parent?.node
+  return (
+    statement?.type === 'ImportDeclaration' && statement.source.value.startsWith('.')
+  )
+}
+
+export function isFunction(node: Node | null): boolean {
   return node?.type.includes('Function') ?? false
 }
 

@@ -9,6 +9,7 @@ import {
 import { findEscapes } from '../diagnose/escapes.ts'
 import { describeSuspects } from '../diagnose/index.ts'
 import { warnIfSolutionIsEdited } from '../exercise/edited-solution.ts'
+import { plansUpTo, shortName } from '../exercise/plan.ts'
 import { basePartName } from '../parts/find.ts'
 import type { TracedFailure } from './failure.ts'
 
@@ -20,18 +21,26 @@ interface Diagnosed {
 
 export async function diagnoseSubmission(
   failure: TracedFailure | null,
-  code: LearnerCode,
+  code: LearnerCode & { readonly root: string },
 ): Promise<Diagnosed> {
-  const escapes = await findEscapes(code.folder)
+  const part = basePartName(code.name)
+  // Where the student has a stub, our code runs, and may call any of these.
+  const assigned = plansUpTo(code.root, part)
+    .flatMap(({ plan }) => plan.stages.flatMap(({ write }) => write))
+    .map(({ symbol }) => shortName(symbol))
+  const escapes = await findEscapes(code.folder, assigned)
+  const harmful = escapes.filter(({ isHarmless }) => !isHarmless)
   const hasRun = failure && failure.kind !== 'unwritten' && failure.kind !== 'unloadable'
-  const cause = hasRun ? findCause(failure, escapes) : undefined
+  const cause = hasRun ? findCause(failure, harmful) : undefined
   // The failure lists the lines that have the same fix.
-  const otherEscapes = escapes.filter(({ fix }) => fix !== cause?.fix)
+  const otherEscapes = escapes.filter(
+    ({ fix, isHarmless }) => isHarmless || fix !== cause?.fix,
+  )
   return {
-    failure: failure && cause ? blameEscape(failure, cause, escapes, code) : failure,
+    failure: failure && cause ? blameEscape(failure, cause, harmful, code) : failure,
     diagnoses: [
-      ...(hasRun ? await describeSuspects(code, escapes) : []),
-      ...(hasRun ? warnIfSolutionIsEdited(basePartName(code.name)) : []),
+      ...(hasRun ? await describeSuspects(code, harmful) : []),
+      ...(hasRun ? warnIfSolutionIsEdited(part) : []),
       ...formatDiagnoses('warning', otherEscapes, code),
     ],
   }

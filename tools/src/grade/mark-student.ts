@@ -106,7 +106,9 @@ export function markStudent(
 
 /** Code that reads the real clock or random numbers may do better on another day. */
 async function findUnrepeatable(folder: string): Promise<string[]> {
-  const escapes = (await findEscapes(folder)).filter(({ isDeferring }) => !isDeferring)
+  const escapes = (await findEscapes(folder)).filter(
+    ({ isDeferring, isHarmless }) => !isDeferring && !isHarmless,
+  )
   return escapes.slice(0, 1).map(({ problem }) => problem)
 }
 
