@@ -16,6 +16,8 @@ const LENIENT_OPTIONS = {
   erasableSyntaxOnly: false,
 }
 
+const MISSING_EXTENSION = /: error TS283[45]:/
+
 /**
  * The errors that may explain a failure.
  *
@@ -51,16 +53,18 @@ export function runTypeChecker(
   const options = ['--pretty', 'false', '--typeRoots', join(root, 'node_modules/@types')]
   // For one part, more threads cost CPU time and finish no sooner.
   options.push('--singleThreaded')
-  // Like the test runner, accept `./utils` for utils.ts.
-  options.push('--module', 'preserve', '--moduleResolution', 'bundler')
-  const { stdout } = spawnSync(process.execPath, [tsc, '-p', project, ...options], {
-    cwd: realpathSync(folder),
-    encoding: 'utf8',
-  })
-  const errors = stdout.matchAll(/^((?:src|test)\/.+?)\((\d+),\d+\): error \w+: (.*)/gm)
-  return [...errors].map(([, file = '', line, problem = '']) => ({
-    file,
-    line: Number(line),
-    problem,
-  }))
+  const check = (...overrides: string[]): string =>
+    spawnSync(process.execPath, [tsc, '-p', project, ...options, ...overrides], {
+      cwd: realpathSync(folder),
+      encoding: 'utf8',
+    }).stdout
+  const output = check()
+  // The test runner accepts `./utils`. So does this mode, but it has false errors of its own.
+  const confirmed = MISSING_EXTENSION.test(output)
+    ? check('--module', 'preserve', '--moduleResolution', 'bundler')
+    : output
+  const errors = output.matchAll(/^((?:src|test)\/.+?)\((\d+),\d+\): error \w+: (.*)/gm)
+  return [...errors]
+    .filter(([, file, line]) => confirmed.includes(`${file}(${line},`))
+    .map(([, file = '', line, problem = '']) => ({ file, line: Number(line), problem }))
 }

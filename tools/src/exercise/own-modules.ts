@@ -48,7 +48,9 @@ export class OwnModules {
   read(from: string, to: string): string {
     const { earlierFolder, folder } = this.folders
     return replaceImports(readText(join(earlierFolder, from)), (specifier) => {
-      const old = resolveImport(this.oldFiles, from, specifier)
+      const old =
+        resolveImport(this.oldFiles, from, specifier) ??
+        resolveImport(this.newFiles, from, specifier)
       const target = old && (this.newPaths.get(old) ?? findSource(folder, old))
       return target && target !== resolveImport(this.newFiles, to, specifier)
         ? specifierFor(to, target)

@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os'
 import { Tinypool } from 'tinypool'
 import { UsageError } from '../cli/exit.ts'
-import { noteMutedCall } from '../diagnose/mute-console.ts'
+import { noteMutedCall } from '../cli/mute-console.ts'
 import { TERMINATION_INVARIANT } from '../diagnose/runaway.ts'
 import { compileWorker } from './bundle.ts'
 import type { GeneratorOptions, Schedule } from './schedule.ts'

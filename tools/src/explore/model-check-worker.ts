@@ -1,7 +1,7 @@
 /** The model checker's worker thread. It can be terminated at any time. */
 
 import { parentPort, workerData } from 'node:worker_threads'
-import { muteConsole } from '../diagnose/mute-console.ts'
+import { muteConsole } from '../cli/mute-console.ts'
 import {
   type ModelCheckProgress,
   type ModelCheckReport,

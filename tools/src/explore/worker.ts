@@ -1,7 +1,7 @@
 import { isSystemError } from '../cli/exit.ts'
+import { muteConsole } from '../cli/mute-console.ts'
 import { countAborts } from '../diagnose/guard.ts'
 import { releaseConsole, sendConsoleToStderr } from '../diagnose/learner-log.ts'
-import { muteConsole } from '../diagnose/mute-console.ts'
 import { takeCoverage } from '../simulator/coverage.ts'
 import type { Part } from '../simulator/index.ts'
 import { generateSchedule } from './generate.ts'

@@ -2,6 +2,7 @@ import { resolve } from 'node:path'
 import { redirectTempDir } from '../cli/cleanup.ts'
 import { createProgram } from '../cli/command.ts'
 import { EXIT_USAGE, runMain, UsageError } from '../cli/exit.ts'
+import { MUTED_CONSOLE_NOTE, muteConsole } from '../cli/mute-console.ts'
 import {
   colorize,
   colorizeDiff,
@@ -10,7 +11,6 @@ import {
   printRow,
   printVerbatim,
 } from '../cli/print.ts'
-import { MUTED_CONSOLE_NOTE, muteConsole } from '../diagnose/mute-console.ts'
 import { describeScheduleSize } from '../explore/describe.ts'
 import { Explorer } from '../explore/explorer.ts'
 import { generateSchedule } from '../explore/generate.ts'

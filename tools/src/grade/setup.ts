@@ -2,7 +2,7 @@
 
 import { appendFileSync } from 'node:fs'
 import { beforeEach } from 'vitest'
-import { muteConsole } from '../diagnose/mute-console.ts'
+import { muteConsole } from '../cli/mute-console.ts'
 import { clearRunaway } from '../diagnose/runaway.ts'
 import { guardTests } from '../diagnose/test-setup.ts'
 import { randomStreams } from '../simulator/random.ts'

@@ -4,8 +4,7 @@ import { join, posix } from 'node:path'
 import { listFilesRecursively } from './files.ts'
 
 /** A pattern, because the parser is slow to load, and a submission may not parse. */
-const RELATIVE_IMPORT =
-  /(\b(?:from|import|require)[\s(]*(['"`]))(\.\.?(?:\/[^'"`\n]*)?)(?=\2)/g
+const RELATIVE_IMPORT = /(?<=(['"`]))(\.\.?\/[^'"`\n]*|(?<=from .)\.\.?)(?=\1)/g
 /** In the order that Vite tries them. */
 const EXTENSIONS = ['.mjs', '.js', '.mts', '.ts', '.jsx', '.tsx', '.json']
 
@@ -42,7 +41,7 @@ export function importedFiles(
   text: string,
 ): string[] {
   return [...text.matchAll(RELATIVE_IMPORT)].flatMap(
-    ([, , , specifier = '']) => resolveImport(files, importer, specifier) ?? [],
+    ([specifier]) => resolveImport(files, importer, specifier) ?? [],
   )
 }
 
@@ -50,10 +49,7 @@ export function replaceImports(
   text: string,
   replace: (specifier: string) => string,
 ): string {
-  return text.replaceAll(
-    RELATIVE_IMPORT,
-    (_, before, _quote, specifier) => before + replace(specifier),
-  )
+  return text.replaceAll(RELATIVE_IMPORT, replace)
 }
 
 export function specifierFor(importer: string, file: string): string {

@@ -4,7 +4,8 @@ import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
 import { createTempDir } from '../../src/cli/cleanup.ts'
 import { ROOT } from '../../src/cli/root.ts'
-import { findEscapes } from '../../src/diagnose/escapes.ts'
+import { findEscapes, simulatedSources } from '../../src/diagnose/escapes.ts'
+import { parseSources } from '../../src/diagnose/harmless.ts'
 import { findTypeErrors } from '../../src/diagnose/type-errors.ts'
 import { listParts } from '../../src/parts/find.ts'
 
@@ -80,8 +81,7 @@ test.each([
 test('only the code that the simulator runs is checked', async () => {
   const escapingCode = 'export async function f() { await setTimeout(g) }'
   const folder = folderWith({
-    'raft.ts':
-      "import {\n  f,\n} from './lib/util.ts'\nimport { g } from './storage.ts'",
+    'raft.ts': "import {\n  f,\n} from './lib/util'\nimport { g } from './storage.ts'",
     'lib/util.ts': escapingCode,
     'service.ts': escapingCode,
 
@@ -97,6 +97,56 @@ test('only the code that the simulator runs is checked', async () => {
   ])
 })
 
+const SLEEP = 'const sleep = (ms) => new Promise((r) => setTimeout(r, ms))'
+
+/** @param code follows the start of a method that the server calls. */
+async function harmlessFlags(head: string, code: string) {
+  const folder = folderWith({
+    'raft.ts': `${head}\nexport class A { start() { ${code} } }`,
+    'utils.ts': `export ${SLEEP}`,
+    'server.ts': `import { A } from './raft.ts'; new A().start(); ${SLEEP}; sleep(1)`,
+  })
+  return [...new Set((await findEscapes(folder)).map(({ isHarmless }) => isHarmless))]
+}
+
+test.each([
+  ['', 'console.log(new Date().toISOString()); this.trace("a", Date.now())'],
+  ['', 'this.logger.child({}).debug({ at: performance.now() })'],
+  ['const stamp = () => Date.now()', 'console.log(stamp())'],
+  [`${SLEEP}; export { sleep }`, 'const sleep = 5; f(sleep, this.clock.sleep, "sleep")'],
+  [`${SLEEP}; async function poll() { await sleep(1); poll() }`, ''],
+  ["import { sleep } from './utils.js'", '/* sleep(1) */'],
+  ['class Timer { start() { setInterval(f) } }', ''],
+  ['', 'this.clock.now() } private now() { return Date.now()'],
+  ['', '} async sleep() { await f()'],
+])('“%s” with “%s” explains no failure', async (head, code) => {
+  expect(await harmlessFlags(head, code)).toEqual([true])
+})
+
+test.each([
+  ['', 'this.log.push(Date.now()); Math.log(Math.random())'],
+  ['', 'setTimeout(() => console.log(1))'],
+  ['', 'f(async () => console.log(await g()))'],
+  [SLEEP, 'f({ sleep })'],
+  [`${SLEEP}; function poll() { sleep.call(null) }`, 'poll()'],
+  ["import { sleep } from './utils'", 'sleep(1)'],
+  ["import { sleep as wait } from './utils'", 'wait(1)'],
+  ["import * as utils from './utils'", 'utils.sleep(1)'],
+  ['', 'f(this.#later) } #later = () => { setTimeout(f)'],
+  ['', "this['later']() } private later() { setTimeout(f)"],
+])('“%s” with “%s” may explain a failure', async (head, code) => {
+  expect(await harmlessFlags(head, code)).toEqual([false])
+})
+
+test.each(listParts(ROOT))('all of %s counts as used', { tags: 'slow' }, (part) => {
+  const files = [...simulatedSources(join(ROOT, part)).keys()]
+  const { visitsOf, isHarmless } = parseSources(join(ROOT, part), files, [])
+  const blocks = files
+    .flatMap(visitsOf)
+    .filter(({ node }) => node.type === 'BlockStatement')
+  expect(blocks.filter(isHarmless).map(({ site }) => site().method)).toEqual([])
+})
+
 test.each(listParts(ROOT))('%s has no escapes', async (part) => {
   expect(await findEscapes(join(ROOT, part))).toEqual([])
 })
@@ -106,12 +156,16 @@ test.each(['part1', 'part7'])('%s has no type errors', { tags: 'slow' }, (part) 
 })
 
 test('a misspelling is a type error, but our style is not', { tags: 'slow' }, () => {
-  const text = `export class A {
+  const text = `export * from './utils'; export class A {
     constructor(private terms: number[]) {}
     first(unused: number) { return this.terms[0] + 1 }
     last() { return this.trems.at(-1) }
   }`
-  const folder = folderWith({ 'raft.ts': text, '../package.json': '{"type":"module"}' })
+  const folder = folderWith({
+    'raft.ts': text,
+    'utils.ts': 'export {}',
+    '../package.json': '{"type":"module"}',
+  })
   expect(findTypeErrors(folder)).toMatchObject([
     { file: 'src/raft.ts', line: 4, problem: expect.stringContaining("'trems'") },
   ])

@@ -96,6 +96,34 @@ export function ballot(term: number, candidateId: number): RequestVoteArgs {
   expect(unmarkedErrors(folder)).toEqual([])
 })
 
+test('added files carry over however they are imported, or are named', SLOW, () => {
+  const from = copySolution('part3')
+  mkdirSync(join(from, 'src/lib'))
+  mkdirSync(join(from, 'src/kv'))
+  for (const [file, text] of Object.entries({
+    'src/lib/index.ts': "export * from './one.js'\nexport * from '../client'",
+    'src/lib/one.ts': "export { one } from './service.ts'",
+    // Part 4 has files with these three names.
+    'src/lib/service.ts': 'export const one = 1',
+    'src/client.ts': 'export const two = 2',
+    'src/kv/index.ts': 'export const three = 3',
+    'src/unused.ts': '',
+    'notes.md': '',
+  }))
+    writeFileSync(join(from, file), text)
+  const imports = 'import { one, two } from "./lib"\nimport { three } from "./kv"'
+  replaceInFile(from, 'src/raft.ts', 'import type', `${imports}\n$&`)
+  const increment = quote('part3', 'this.currentTerm += 1')
+  replaceInFile(from, 'src/raft.ts', increment, '$& + one + two - three')
+  const { folder, ...report } = carryOver(from, 'part4')
+  expect(report).toMatchObject({
+    typeErrors: 0,
+    renamed: [['src/client.ts', 'src/client-from-part3.ts']],
+    leftFiles: ['src/unused.ts', 'notes.md'],
+  })
+  expect(readText(join(folder, 'src/raft.ts'))).toContain('from "./lib"')
+})
+
 test('a method to update stays async, and its type errors are marked', SLOW, () => {
   const from = copySolution('part4')
   const line = quote('part4/src/service.ts', 'const command = toCommand(operation)')

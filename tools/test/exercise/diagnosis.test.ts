@@ -2,7 +2,7 @@
 /** The grader names the line that escapes the simulator, and shows type errors. */
 
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { ROOT } from '../../src/cli/root.ts'
 import { grade } from '../../src/grade/grade.ts'
 import { quote } from '../quote.ts'
@@ -13,7 +13,10 @@ const INSERTION_POINT = quote(
   '  /** Logs and reports a change of role or term. */',
 )
 
+const onMutedOutput = vi.fn()
+
 function gradeWith(...edits: [from: string, to: string][]) {
+  onMutedOutput.mockClear()
   const folder = copySolution('part1')
   for (const [from, to] of edits) replaceInFile(folder, 'src/raft.ts', from, to)
   const options = { root: ROOT, name: 'exercises/part1', seeds: 20, scenarioSeeds: 1 }
@@ -22,6 +25,7 @@ function gradeWith(...edits: [from: string, to: string][]) {
     folder,
     outDir: join(folder, 'out'),
     counterexampleSeeds: 20,
+    onMutedOutput,
   })
 }
 
@@ -46,19 +50,28 @@ test.each([
   expect(failure?.details).toContain(`| ${code}`)
   expect(failure?.details).toContain(fix)
   expect(failure?.run).toBeUndefined()
+  expect(onMutedOutput).not.toHaveBeenCalled()
 })
 
-test('the real time in another method does not hide a typo', SLOW, async () => {
+test('harmless lines do not hide a typo', SLOW, async () => {
   const { failure, diagnoses } = await gradeWith(
     [
       quote('part1', 'this.leaderId = this.id'),
       'this.leaderId = this.id; void Date.now()',
     ],
-    [quote('part1', 'this.currentTerm += 1'), 'this.curentTerm += 1'],
+    [
+      quote('part1', 'this.currentTerm += 1'),
+      'this.curentTerm += 1; console.log(new Date())',
+    ],
+    [INSERTION_POINT, 'sleep(ms: number) { setTimeout(() => {}, ms) }'],
   )
   expect(failure?.mistake).toContain('startElection')
+  expect(failure?.kind).toBeUndefined()
+  expect(onMutedOutput).toHaveBeenCalledOnce()
   expect(diagnoses).toEqual([
     expect.stringMatching(/^type error: .*'curentTerm'/),
+    expect.stringMatching(/^warning: .*startElection uses new Date/),
     expect.stringMatching(/^warning: .*becomeLeader uses Date\.now/),
+    expect.stringMatching(/^warning: .*sleep uses setTimeout/),
   ])
 })

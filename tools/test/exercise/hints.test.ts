@@ -44,6 +44,7 @@ test.each([
   ['part2', 'sendAppendEntries', 'a leader sends missing entries', /prevLogTerm/],
   ['part3', 'appendEntries', 'a follower persists entries before it', /call sync/],
   ['part5', 'resetElectionTimer', 'no election may start before', /wait one more/],
+  ['part2', 'requestVote', 'does not vote again', /server 0 is falsy/],
   ['part3', 'requestVote', 'Election Safety', /one vote per term, and persist/],
 ])('%s, %s: the hint for “%s”', (part, method, name, hint) => {
   expect(hintFor(part, [method], name)?.description).toMatch(hint)
