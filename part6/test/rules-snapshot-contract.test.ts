@@ -238,6 +238,26 @@ test.each([
   expect(base.index + log.length).toBe(lastLogIndex)
 })
 
+test('installing a snapshot keeps the rest of a log that was compacted', () => {
+  const follower = startFollower(entriesOf(1, 1, 1, 1, 1, 1))
+  const { server, storage } = follower
+  finishSnapshot(follower)
+  expect(server.base.index, 'the last compacted entry').toBe(2)
+  server.installSnapshot(chunk(4, { lastIncludedTerm: 1 }))
+  expect(server.report()).toMatchObject({ commitIndex: 4, lastLogIndex: 6 })
+  expect(server.log.slice(-2)).toEqual(entriesAfter(4, 1, 1))
+  expect(afterCrash(storage).log.slice(-2)).toEqual(entriesAfter(4, 1, 1))
+})
+
+test('installing a snapshot over a longer log loses no later entry in a restart', () => {
+  const { server, storage } = startFollower(entriesOf(1, 1, 1, 1, 1, 1))
+  server.installSnapshot(chunk(3, { lastIncludedTerm: 2 }))
+  const entries = entriesAfter(3, 2)
+  const args = { ...heartbeat(2, 1), prevLogIndex: 3, prevLogTerm: 2, entries }
+  expect(server.appendEntries(args)?.success).toBe(true)
+  expect(afterCrash(storage).log, 'the acknowledged entries on disk').toEqual(entries)
+})
+
 test.each<
   [string, 'startLog' | 'beginSnapshot' | 'openSnapshot', (cluster: Cluster) => void]
 >([
