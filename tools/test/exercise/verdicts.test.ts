@@ -177,7 +177,7 @@ test('a partial submission that reads the clock is explored, and needs a look', 
   const [dir, folder] = [newFolderPath('class'), newFolderPath('part1')]
   for (const path of [join(dir, 'a'), join(folder, 'src')])
     mkdirSync(path, { recursive: true })
-  writeFileSync(join(dir, 'a/raft.ts'), 'function vote() { return Date.now() }')
+  writeFileSync(join(dir, 'a/raft.ts'), 'const startedAt = Date.now()')
   const files = ['raft.ts', 'messages.ts', 'reads.ts']
   for (const file of files) writeFileSync(join(folder, 'src', file), '')
   const requests: RunnerRequest[] = []
