@@ -114,7 +114,7 @@ function addedSources(
   )
 }
 
-/** Of a folder other than `test`, only the name is listed. */
+/** Lists the files in `test`, but only the names of other subfolders. */
 function filesOutsideSrc(folder: string): string[] {
   return listFolder(folder)
     .filter((name) => !/^(\..*|src|node_modules)$/.test(name))
