@@ -11,6 +11,7 @@ import { runInTerminal } from './pseudo-terminal.ts'
 const CTRL_C = '\x03'
 const BAR = /[░█]/
 const BECOME_LEADER = quote('part1/src/raft.ts', '  private becomeLeader(): void {')
+const LOG_LEADING = [` ${BECOME_LEADER}`, "+console.log('leading')"]
 const MAY_VOTE = quote(
   'part1/src/raft.ts',
   '(this.votedFor === null || this.votedFor === args.candidateId)',
@@ -67,16 +68,24 @@ describe.runIf(process.platform === 'linux')('in an 80×24 terminal', () => {
     ])
   })
 
-  test.for([
-    ['./dotest.sh part1 --quick', /\npart1: \d+ passed\nSlow tests .*$/],
-    ['npm run -s explore -- part1 --seeds 100', /\npart1: 100 seeds, no violations$/],
-  ] as const)('a console.log leaves no bar behind in %s', async ([command, verdict]) => {
-    scratch.change('part1/src/raft.ts', [` ${BECOME_LEADER}`, "+console.log('leading')"])
-    const terminal = start(command)
+  test('a console.log leaves no bar behind', async () => {
+    scratch.change('part1/src/raft.ts', LOG_LEADING)
+    const terminal = start('./dotest.sh part1 --quick')
     const { written } = await terminal.exit()
     expect(written.slice(written.search(BAR))).toContain('leading')
     expect(terminal.scrollback()).not.toMatch(BAR)
-    expect(terminal.screen()).toMatch(verdict)
+    expect(terminal.screen()).toMatch(/\npart1: \d+ passed\nSlow tests .*$/)
+  })
+
+  test('a search shows its bar and one note, in place of a console.log', async () => {
+    scratch.change('part1/src/raft.ts', LOG_LEADING)
+    const terminal = start('npm run -s explore -- part1 --seeds 100')
+    const { written } = await terminal.exit()
+    expect(written).toMatch(BAR)
+    expect(written).not.toContain('leading')
+    expect(terminal.scrollback()).not.toMatch(BAR)
+    expect(terminal.scrollback().match(/^note: .* is hidden/gm)).toHaveLength(1)
+    expect(terminal.screen()).toMatch(/\npart1: 100 seeds, no violations$/)
   })
 
   test('no bar competes with the reader of a pipe', async () => {
