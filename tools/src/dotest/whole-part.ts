@@ -11,7 +11,7 @@ import {
 
 const MAX_LISTED_FAILURES = 20
 
-interface Results {
+export interface Results {
   readonly passed: number
   readonly failures: readonly TestFailure[]
 }

@@ -12,6 +12,10 @@ const CTRL_C = '\x03'
 const BAR = /[░█]/
 const BECOME_LEADER = quote('part1/src/raft.ts', '  private becomeLeader(): void {')
 const LOG_LEADING = [` ${BECOME_LEADER}`, "+console.log('leading')"]
+const RANDOM_TIMEOUT = quote(
+  'part1/src/raft.ts',
+  '    const timeoutMs = min + this.random() * (max - min)',
+)
 const MAY_VOTE = quote(
   'part1/src/raft.ts',
   '(this.votedFor === null || this.votedFor === args.candidateId)',
@@ -86,6 +90,20 @@ describe.runIf(process.platform === 'linux')('in an 80×24 terminal', () => {
     expect(terminal.scrollback()).not.toMatch(BAR)
     expect(terminal.scrollback().match(/^note: .* is hidden/gm)).toHaveLength(1)
     expect(terminal.screen()).toMatch(/\npart1: 100 seeds, no violations$/)
+  })
+
+  test.for([
+    ["'a new cluster elects'", /(?<!passed)$/],
+    ["'a new cluster elects' --seeds 3", /(?<!passed)$/],
+    ['elect', /\n\npart1: \d+ failed, \d+ passed$/],
+  ] as const)('a failure of %s is on the last screen', async ([args, ending]) => {
+    scratch.change('part1/src/raft.ts', [`-${RANDOM_TIMEOUT}`, '+const timeoutMs = max'])
+    const terminal = start(`./dotest.sh part1 ${args} --no-open`)
+    expect((await terminal.exit()).exitCode).toBe(1)
+    expect(terminal.screen()).toMatch(
+      /\ntimeline .*\n\nFAIL {2}a new cluster .*\n {6}Error: no single leader after /,
+    )
+    expect(terminal.screen()).toMatch(ending)
   })
 
   test('no bar competes with the reader of a pipe', async () => {
