@@ -7,7 +7,9 @@ import { slashed } from './platform.ts'
 import { STYLE_CODE } from './styles.ts'
 
 /** Indentation, including a diff's sign or an excerpt's line number. */
-const MARGIN = /^[ >]*\d+ \| *|^ *(?:[+-] +)?/
+const MARGIN = /^[ >]*\d+ \| *|^[+-](?![+-]) *|^ *(?:[+-] +)?/
+/** Takes the sign's place in the rest of a changed line. */
+const CONTINUATION = '↳'
 /** With less room than this, the text goes below its label, near the left edge. */
 const MIN_TEXT_WIDTH = 20
 const NARROW_COLUMN = 8
@@ -50,8 +52,10 @@ function wrapLine(line: string, width: number, labelWidth?: number): string {
   const [label = ''] = new RegExp(`^${CELL}{${margin}}`, 'u').exec(glued) ?? []
   const words = glued.slice(label.length).replace(/\S+/g, (word) => fitWord(word, room))
   const rows = loadWrapper().boxWrap(words, room).split('\n')
-  // Without its sign, the rest of a changed line would pass for a diff's context.
-  const indent = (/^ *[+-](?= )/.exec(plain.slice(0, column))?.[0] ?? '').padEnd(column)
+  // With a sign, that row would pass for another change, and with none, for context.
+  const [, beforeSign] = /^( *)[+-] *$/.exec(plain.slice(0, column)) ?? []
+  const mark = beforeSign === undefined ? '' : beforeSign + CONTINUATION
+  const indent = mark.padEnd(column)
   const start = isCramped ? `${label.trimEnd()}\n${indent}` : label
   return (start + rows.join(`\n${indent}`)).replaceAll(GLUE, ' ')
 }

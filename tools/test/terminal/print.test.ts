@@ -63,7 +63,10 @@ test('wrapping fits the width, keeps the column and drops no text', () => {
 
 test.for([
   ['  one two three four five six seven', '  one two three four five six\n  seven'],
-  ['-   one two three four five six', '-   one two three four five\n-   six'],
+  ['-   one two three four five six', '-   one two three four five\n↳   six'],
+  ['+const one two three four five six', '+const one two three four five\n↳six'],
+  ['  + one two three four five six', '  + one two three four five\n  ↳ six'],
+  ['--one two three four five six seven', '--one two three four five six\nseven'],
   ['> 9 |   one two three four five', '> 9 |   one two three four\n        five'],
   ['  file:///one/two/three/four/five/six', '  file:///one/two/three/four/five/six'],
   [
