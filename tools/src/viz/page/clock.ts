@@ -105,11 +105,13 @@ export class Clock {
 }
 
 function elapsedMatcher(text: string): TimeMatcher | null {
-  const [, whole, tenth] = /^(\d+(?:,\d{3})*)(?:\.(\d)?)?$/.exec(text) ?? []
-  if (whole === undefined) return null
-  const tenths = 10 * Number(whole.replaceAll(',', ''))
-  const [from, to] = [tenths + Number(tenth ?? 0), tenths + Number(tenth ?? 9)]
-  return (ms) => from <= Math.round(ms * 10) && Math.round(ms * 10) <= to
+  const [, whole, decimals = ''] = /^(\d+(?:,\d{3})*)(?:\.(\d{0,3}))?$/.exec(text) ?? []
+  if (!whole) return null
+  // The page rounds a time to one decimal, and the terminal to three.
+  const scale = decimals.length > 1 ? 1000 : 10
+  const digits = Number(whole.replaceAll(',', '') + decimals)
+  return (ms) =>
+    Math.floor((Math.round(ms * scale) * 10 ** decimals.length) / scale) === digits
 }
 
 /** A date's rounding error can push a time across the boundary of a millisecond. */
