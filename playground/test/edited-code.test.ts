@@ -1,6 +1,7 @@
 /** The user's own code changes: running them, stopping them and sharing them. */
 import { runInThisContext } from 'node:vm'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { ignoredEdits } from '../src/own/ignored-edits.ts'
 import { createChange, decodeChange, originalSource } from '../src/own/index.ts'
 import type { WorkerReply, WorkerRequest } from '../src/own/protocol.ts'
 import { RemoteRun, WorkerClient, type WorkerPort } from '../src/own/remote.ts'
@@ -8,7 +9,7 @@ import { SKELETONS } from '../src/own/skeletons.ts'
 import { loadSources } from '../src/own/sources.ts'
 import { WorkerServer } from '../src/own/worker-server.ts'
 import { LinkError } from '../src/sim/link.ts'
-import { loadedPart } from '../src/sim/part.ts'
+import { loadedPart, PART_NUMBERS } from '../src/sim/part.ts'
 import { Playback } from '../src/sim/playback.ts'
 import type { RemotePart } from '../src/sim/remote-part.ts'
 import { testEachPart } from './each-part.ts'
@@ -241,4 +242,26 @@ test('calling an unimplemented method reports its name', async () => {
   const run = edited.begin({ part: 1, ...BASE_RECORDING })
   await run.runTo(1_000)
   expect(run.violation?.message).toMatch(/^No Exceptions: .*not yet: resetElectionTimer/)
+})
+
+test('an edit to the timing is noticed in every part, and no other edit is', () => {
+  for (const part of PART_NUMBERS) {
+    const original = originalSource(part)
+    const after = (from: string | RegExp, to: string) => {
+      expect(original).toMatch(from)
+      return ignoredEdits(original, original.replace(from, to))
+    }
+    const declaration = /const DEFAULT_TIMING.*/
+    expect(after('[150, 300]', '[3, 6]')).toEqual(['DEFAULT_TIMING'])
+    expect(after(declaration, '// $&\nconst DEFAULT_TIMING = FAST')).toEqual([
+      'DEFAULT_TIMING',
+    ])
+    expect(
+      after('heartbeatInterval: 50 }', '\n heartbeatInterval: 50, // ms\n};'),
+    ).toEqual([])
+    expect(after(declaration, '$&\nconst MORE = { a: 1 }')).toEqual([])
+    expect(ignoredEdits(original, SKELETONS[part] ?? original)).toEqual([])
+    if (part >= 5)
+      expect(after(/(?<=LEASE_PROMISE_MS = )\d+/, '1')).toEqual(['LEASE_PROMISE_MS'])
+  }
 })

@@ -3,6 +3,7 @@
 import { canModelCheck } from 'tools/model-check/presets'
 import { button, h } from 'tools/viz/page/dom'
 import { ChangeConflict } from '../own/change.ts'
+import { ignoredEdits } from '../own/ignored-edits.ts'
 import {
   type CodeChange,
   createChange,
@@ -121,22 +122,32 @@ export class CodeEditing {
 
   private toVariant(change: CodeChange): Variant {
     const { part, difference, packed, text } = change
+    const ignored = ignoredEdits(originalSource(part), text)
     return {
       part,
       linkParams: { change: packed },
       title: 'Your change',
       description: '',
       note: 'It runs in a separate worker, beside the original code.',
+      ...(ignored.length > 0 && { warning: describeIgnored(ignored, change) }),
       difference,
       run: null,
       text,
       load: () => createEditedPart(change),
       search: () => findFailingRun(change),
       ...(canModelCheck(`part${part}`) && {
-        startModelCheck: (play) => new ModelCheckPanel(change, play),
+        startModelCheck: (actions) => new ModelCheckPanel(change, actions),
       }),
     }
   }
+}
+
+function describeIgnored(names: readonly string[], { part, file }: CodeChange): string {
+  return (
+    `Your edit to ${names.join(' and ')} has no effect here, because the playground ` +
+    `sets its own timing. To try it, make the edit in ${file} in your clone, and run:\n` +
+    `./dotest.sh part${part} --quick`
+  )
 }
 
 /** Replays the runs that expose gallery bugs until one fails with this change. */

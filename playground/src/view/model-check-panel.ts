@@ -6,8 +6,8 @@ import type { Trace } from 'tools/model-check/trace'
 import { button, h } from 'tools/viz/page/dom'
 import { type CodeChange, createWorkerClient } from '../own/index.ts'
 import type { WorkerClient } from '../own/remote.ts'
-import type { Recording } from '../sim/action.ts'
 import { encodeTrace } from '../sim/trace-codec.ts'
+import type { ModelCheckActions } from './variant.ts'
 
 /** The time limit per configuration, which also bounds the states kept in memory. */
 const SEARCH_LIMIT_MS = 4_000
@@ -15,14 +15,15 @@ const SEARCH_LIMIT_MS = 4_000
 export class ModelCheckPanel {
   private readonly status = h('p', { role: 'status' })
   readonly element = h('div', { class: 'every' }, this.status)
+  hasCounterexample = false
   private readonly change: CodeChange
-  private readonly onPlay: (recording: Recording) => void
+  private readonly actions: ModelCheckActions
   private worker: WorkerClient | null = null
   private isStopped = false
 
-  constructor(change: CodeChange, onPlay: (recording: Recording) => void) {
+  constructor(change: CodeChange, actions: ModelCheckActions) {
     this.change = change
-    this.onPlay = onPlay
+    this.actions = actions
     this.search()
       .catch((error: Error) => {
         this.status.textContent = `Model checking failed: ${error.message}.`
@@ -76,9 +77,11 @@ export class ModelCheckPanel {
     const recording = { part, servers, seed: 1, story: encodeTrace(scenes), actions: [] }
     this.status.textContent = `The model checker found a violation. ${violationMessage}.`
     this.element.append(
-      button(label, () => this.onPlay(recording), { class: 'primary' }),
+      button(label, () => this.actions.play(recording), { class: 'primary' }),
       collapsible('Trace', h('p', {}, summary), orderedList(describeTrace(scenes))),
     )
+    this.hasCounterexample = true
+    this.actions.onCounterexample()
   }
 }
 

@@ -12,6 +12,8 @@ export interface Variant {
   readonly title: string
   readonly description: string
   readonly note: string
+  /** Says that some of the change has no effect in the playground. */
+  readonly warning?: string
   readonly difference: string
   /** A link to a run that violates an invariant; null if none is known. */
   readonly run: string | null
@@ -26,12 +28,18 @@ export interface Variant {
     readonly tried: number
   }>
   /** Starts the model checker, in parts that support it. */
-  readonly startModelCheck?: (play: (recording: Recording) => void) => BackgroundSearch
+  readonly startModelCheck?: (actions: ModelCheckActions) => BackgroundSearch
+}
+
+export interface ModelCheckActions {
+  readonly onCounterexample: () => void
+  readonly play: (recording: Recording) => void
 }
 
 /** A background search and the element that shows its progress. */
 export interface BackgroundSearch {
   readonly element: HTMLElement
+  readonly hasCounterexample: boolean
   stop(): void
 }
 
