@@ -2,8 +2,8 @@ import { mistakes } from 'playground/mistakes'
 import { defineConfig } from 'vitepress'
 import { ROOT } from '../../tools/src/cli/root.ts'
 import { headingAnchor } from '../../tools/src/markdown/anchor.ts'
-import { renderFence } from './code-blocks.ts'
-import { listGalleryBugs } from './gallery-list.ts'
+import { renderFence } from './fences.ts'
+import { linkGalleryRuns, listGalleryBugs } from './gallery-list.ts'
 import { addGeneratedLinks, type State } from './generated-links.ts'
 import { GeneratedPages } from './generated-pages.ts'
 import {
@@ -18,6 +18,7 @@ import { anchorGlossaryEntries, miniSearch } from './search.ts'
 import { sharedFiles } from './shared-files.ts'
 import { CHAPTERS, GUIDES } from './sidebar.ts'
 import { sourcePageFor } from './source-pages.ts'
+import { keepInlineCodeWhole } from './whole-words.ts'
 import { withoutNode } from './without-node.ts'
 
 const TITLE = 'Raft in TypeScript'
@@ -46,8 +47,10 @@ export default defineConfig({
     config: (md) => {
       anchorGlossaryEntries(md)
       listGalleryBugs(md)
+      keepInlineCodeWhole(md)
       if (repository) showCloneCommands(md, repository)
       md.core.ruler.push('source-links', linkToSource)
+      md.core.ruler.push('gallery-runs', linkGalleryRuns)
       md.core.ruler.push('image-sizes', addImageSizes)
       md.core.ruler.push('public-images', serveImagesFromRoot)
       md.core.ruler.push('pictures', makeImagesFocusable)

@@ -1,4 +1,6 @@
 /** The page plays the gallery's stored runs. `npm run check` replays every one of them. */
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import type { FailingCase } from 'tools/explore/case'
 import { runSchedule } from 'tools/explore/run'
 import type { TraceEvent } from 'tools/model-check/trace'
@@ -10,7 +12,9 @@ import {
 } from 'tools/parts/gallery-bugs'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import shortest from '../../tools/gallery/shortest.json' with { type: 'json' }
+import { ROOT } from '../../tools/src/cli/root.ts'
 import { loadPart } from '../../tools/src/explore/load.ts'
+import { markdownFiles } from '../../tools/src/markdown/files.ts'
 import cases from '../src/explorer/cases.json' with { type: 'json' }
 import { GALLERY, type GalleryBug } from '../src/sim/gallery.ts'
 import { fromHash, toHash } from '../src/sim/link.ts'
@@ -112,6 +116,51 @@ test.each(['figure-8', 'rename-not-synced', 'learners-counted'])(
   },
 )
 
+const LOST_ENTRY = /^Leader Completeness: .* without entry \d+, which was committed/
+const TWO_LEADERS = /^Election Safety: .* were both elected leader/
+const LOST_VOTE = /^One Vote per Term: .* then changed its vote to null/
+
+/** What a chapter says will go wrong in each run that it links to. */
+const HARMS = {
+  'same-timeout':
+    /^Availability: .* on a leader:( server \d is Candidate in term \d+;?)+$/,
+  'stale-vote-replies': TWO_LEADERS,
+  'half-is-enough': TWO_LEADERS,
+  'vote-forgotten': LOST_VOTE,
+  'truncate-always': /^State Machine Safety: .* removed entry \d+, which it had already/,
+  'log-by-length': LOST_ENTRY,
+  'figure-8': LOST_ENTRY,
+  'reply-before-sync': LOST_ENTRY,
+  'vote-not-saved': LOST_VOTE,
+  'no-entry-at-start':
+    /^Linearizability: .*extended with\n.* get \w+ → \{"value":null\}/s,
+}
+
+test('every run that a chapter links to has an expected harm', () => {
+  const linked = markdownFiles(ROOT).flatMap(
+    (file) =>
+      readFileSync(join(ROOT, file), 'utf8').match(/(?<=#mistake=)[\w-]+(?=\))/g) ?? [],
+  )
+  expect(new Set(linked)).toEqual(new Set(Object.keys(HARMS)))
+})
+
+test.for(Object.entries(HARMS))(
+  'the run of %s shows the harm that its chapter describes',
+  async ([name, harm]) => {
+    const playback = await playToViolation(name)
+    expect(playback.modifiedRun?.violation?.message).toMatch(harm)
+    expect(playback.simulation.violation).toBeNull()
+  },
+)
+
+async function playToViolation(name: string): Promise<Playback> {
+  const bug = findBug(name)
+  const lab = await loadPart(await compileWithBug(findGalleryBug(name)))
+  const playback = new Playback(failingRecording(bug), { ...loadedPart(bug.part), lab })
+  await playback.runToViolation()
+  return playback
+}
+
 test('playback stops at a violation, and the original can continue', async () => {
   const bug = findBug('half-is-enough')
   const playback = new Playback(failingRecording(bug), await withMistake(bug))
@@ -130,14 +179,10 @@ test('playback stops at a violation, and the original can continue', async () =>
 })
 
 test('playback stops at a violation that an action causes', async () => {
-  const bug = findBug('second-vote')
-  const lab = await loadPart(await compileWithBug(findGalleryBug(bug.name)))
-  const recording = failingRecording(bug)
-  const playback = new Playback(recording, { ...loadedPart(bug.part), lab })
-  await playback.runToViolation()
+  const playback = await playToViolation('second-vote')
   expect(playback.modifiedRun?.violation).not.toBeNull()
   const failedAt = playback.time
-  expect(recording.actions.map(({ at }) => at)).toContain(failedAt)
+  expect(playback.recording.actions.map(({ at }) => at)).toContain(failedAt)
   // From later on, it goes back to the violation.
   await playback.goTo(failedAt + 100)
   await playback.runToViolation()

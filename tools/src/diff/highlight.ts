@@ -5,7 +5,6 @@ import 'prismjs/components/prism-diff.js'
 import 'prismjs/components/prism-json.js'
 import 'prismjs/components/prism-markdown.js'
 import 'prismjs/components/prism-protobuf.js'
-import 'prismjs/components/prism-shell-session.js'
 import 'prismjs/components/prism-typescript.js'
 import 'prismjs/components/prism-yaml.js'
 
@@ -15,14 +14,13 @@ const GRAMMARS: ReadonlyMap<string, Prism.Grammar | undefined> = new Map([
     (name) => [name, Prism.languages[name]] as const,
   ),
   ['proto', Prism.languages.protobuf],
-  ['console', Prism.languages['shell-session']],
 ])
 
 /** The token types of each CSS class. Other tokens take the color of their parent. */
 const TOKEN_TYPES = {
   kw: ['keyword', 'operator', 'important'],
   str: ['string', 'regex', 'url', 'interpolation-punctuation'],
-  com: ['comment', 'shell-symbol'],
+  com: ['comment'],
   lit: ['number', 'boolean', 'constant', 'builtin', 'property', 'code', 'title'],
   fn: ['function', 'coord'],
   type: ['class-name', 'variable', 'list'],

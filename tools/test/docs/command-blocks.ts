@@ -1,4 +1,5 @@
 /** Parses the commands in a chapter, along with their expected output. */
+import { parseConsole } from '../../src/markdown/console.ts'
 import { type CodeBlock, parseCodeBlocks } from '../../src/markdown/read.ts'
 
 /** An edit to a file, as a diff without line numbers, or a new file's contents. */
@@ -63,17 +64,13 @@ function commandsIn(
   changes: readonly FileEdit[],
   exitCode: number,
 ): DocCommand[] {
-  const starts = block.lines.flatMap((line, at) => (line.startsWith('$ ') ? [at] : []))
-  if (starts[0] !== 0) {
-    throw new Error(`line ${block.firstLine}: a console block must begin with "$ "`)
-  }
-  return starts.map((start, i) => ({
+  return parseConsole(block.lines).map(({ command, output, offset }) => ({
     // An edit applies to every command in its block, but a new file is written once.
-    changes: i === 0 ? changes : changes.filter(({ isNew }) => !isNew),
-    command: (block.lines[start] as string).slice(2),
-    output: block.lines.slice(start + 1, starts[i + 1]),
+    changes: offset === 0 ? changes : changes.filter(({ isNew }) => !isNew),
+    command,
+    output,
     exitCode,
-    line: block.firstLine + start,
+    line: block.firstLine + offset,
   }))
 }
 

@@ -1,15 +1,7 @@
-/** Renders code with the diffs' highlighter, which is far faster than VitePress's own. */
+/** Renders a file with the diffs' highlighter, which is far faster than VitePress's own. */
 import { highlightLines } from '../../tools/src/diff/highlight.ts'
 import { headingAnchor } from '../../tools/src/markdown/anchor.ts'
 import { parseHeadings } from '../../tools/src/markdown/read.ts'
-
-/** A fenced code block in a chapter. VitePress adds the frame around it. */
-export function renderFence(code: string, language: string): string {
-  const lines = highlightLines(language, code.trimEnd()).map(
-    (html) => `<span class="line">${html}</span>`,
-  )
-  return `<pre class="syntax" tabindex="0" v-pre><code>${lines.join('\n')}</code></pre>`
-}
 
 /**
  * The Markdown for a whole file, with line numbers and an anchor on each line. The HTML
