@@ -8,8 +8,8 @@ interface Line {
   readonly isCopied: boolean
 }
 
-/** A test log's time, server, role and term, or the blanks that stand in for them. */
-const EVENT_COLUMNS = /^(?= *(?:\d+\.\d{3}|…) {2}| {37}).{35} {2}(?=\S)/
+/** A test log's time, server, role and term, or their headings, or blanks as wide. */
+const EVENT_COLUMNS = /^(?= *(?:\d+\.\d{3}|…|time) {2}| {37}).{35} {2}(?=\S)/
 /** A label, or all but the last column of a table. */
 const OTHER_COLUMNS = /^.*\S {2,}(?=\S)/
 
