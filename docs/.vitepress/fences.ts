@@ -17,7 +17,7 @@ const OTHER_COLUMNS = /^.*\S {2,}(?=\S)/
 export function renderFence(code: string, language: string): string {
   const lines = renderLines(code.trimEnd(), language)
   const firstCopied = lines.findIndex(({ isCopied }) => isCopied)
-  // Each line takes the break before it along, so a pasted command waits for Enter.
+  // The copy has no leading or trailing newline, so a pasted command waits for Enter.
   const pieces = lines.map(({ html, isCopied }, i) => {
     const lineBreak = i === 0 ? '' : '\n'
     if (!isCopied) return notCopied(lineBreak + html)

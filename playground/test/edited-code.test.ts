@@ -252,13 +252,11 @@ test('an edit to the timing is noticed in every part, and no other edit is', () 
       return ignoredEdits(original, original.replace(from, to))
     }
     const declaration = /const DEFAULT_TIMING.*/
-    expect(after('[150, 300]', '[3, 6]')).toEqual(['DEFAULT_TIMING'])
+    expect(after(/(?<=electionTimeout: \[)\d+/, '3')).toEqual(['DEFAULT_TIMING'])
     expect(after(declaration, '// $&\nconst DEFAULT_TIMING = FAST')).toEqual([
       'DEFAULT_TIMING',
     ])
-    expect(
-      after('heartbeatInterval: 50 }', '\n heartbeatInterval: 50, // ms\n};'),
-    ).toEqual([])
+    expect(after(/(heartbeatInterval: \d+) \}/, '\n $1, // ms\n};')).toEqual([])
     expect(after(declaration, '$&\nconst MORE = { a: 1 }')).toEqual([])
     expect(ignoredEdits(original, SKELETONS[part] ?? original)).toEqual([])
     if (part >= 5)

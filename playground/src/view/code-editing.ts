@@ -146,7 +146,7 @@ function describeIgnored(names: readonly string[], { part, file }: CodeChange): 
   return (
     `Your edit to ${names.join(' and ')} has no effect here, because the playground ` +
     `sets its own timing. To try it, make the edit in ${file} in your clone, and run:\n` +
-    `./dotest.sh part${part} --quick`
+    `./dotest.sh part${part} --quick\n(On Windows, type node dotest for ./dotest.sh.)`
   )
 }
 

@@ -47,8 +47,8 @@ test('every command in the docs is complete as the site copies it', () => {
     )
     .map(({ command }) => command)
   expect(commands.filter((command) => command.includes('\n'))).not.toEqual([])
-  // Defining a function checks the syntax of its body, but doesn't run it.
-  const script = 'for body; do eval "f() { $body\n}" || echo "$body"; done'
+  // After `set -n`, the subshell parses the command, but doesn't run it.
+  const script = 'for body; do (eval "set -n\n$body") || echo "$body"; done'
   const { stdout, stderr } = spawnSync('bash', ['-c', script, 'bash', ...commands])
   expect(`${stdout}${stderr}`).toBe('')
 })

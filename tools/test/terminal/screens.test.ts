@@ -93,16 +93,19 @@ describe.runIf(process.platform === 'linux')('in an 80×24 terminal', () => {
   })
 
   test.for([
-    ["'a new cluster elects'", /(?<!passed)$/],
-    ["'a new cluster elects' --seeds 3", /(?<!passed)$/],
-    ['elect', /\n\npart1: \d+ failed, \d+ passed$/],
+    [
+      "'timeout is random'",
+      /\n\nFAIL {2}each election .*\n {6}Assert.*\n {6}in expect\(/s,
+    ],
+    [
+      "'a new cluster elects' --seeds 3",
+      /\n\nFAIL .*\n {6}Error: no single leader.*\n.*$/,
+    ],
+    ['elect', /\n {6}Error: no single leader.*\n.*\n\npart1: \d+ failed, \d+ passed$/],
   ] as const)('a failure of %s is on the last screen', async ([args, ending]) => {
     scratch.change('part1/src/raft.ts', [`-${RANDOM_TIMEOUT}`, '+const timeoutMs = max'])
     const terminal = start(`./dotest.sh part1 ${args} --no-open`)
     expect((await terminal.exit()).exitCode).toBe(1)
-    expect(terminal.screen()).toMatch(
-      /\ntimeline .*\n\nFAIL {2}a new cluster .*\n {6}Error: no single leader after /,
-    )
     expect(terminal.screen()).toMatch(ending)
   })
 
