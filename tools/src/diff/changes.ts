@@ -1,4 +1,4 @@
-/** Splits a file's diff into one change per declaration. */
+/** Splits a file's diff by declaration. */
 import { findSyntaxError } from '../source/definitions.ts'
 import { type ChangedFile, changedFile } from './compare.ts'
 import { type Declaration, findDeclarations } from './declarations.ts'
@@ -14,11 +14,23 @@ export interface Change {
   readonly isWholeFile?: boolean
 }
 
-/** The changes in file order. Blank lines between declarations are left out. */
-export function splitChanges(file: ChangedFile): Change[] {
-  const { path, before, after } = file
-  if ([before, after].some((text) => findSyntaxError(text, path)))
-    return [{ path, rows: changedRows(file), isWholeFile: true }]
+export function isChanged({ rows }: Change): boolean {
+  return rows.some(({ kind }) => kind !== '')
+}
+
+/**
+ * Everything in file order, including unchanged declarations. Blank lines between
+ * declarations are left out.
+ */
+export function splitChanges({
+  path,
+  before,
+  after,
+}: Omit<ChangedFile, 'diff'>): Change[] {
+  if ([before, after].some((text) => findSyntaxError(text, path))) {
+    const rows = changedRows(changedFile(path, before, after))
+    return [{ path, rows, isWholeFile: true }]
+  }
   const [oldLines, newLines] = [describeLines(before, path), describeLines(after, path)]
   const scopes = [oldLines, newLines].map((lines) => lines.map(({ scope }) => scope))
   const changes: Change[] = []
@@ -39,9 +51,7 @@ export function splitChanges(file: ChangedFile): Change[] {
     }
     current.rows.push(row)
   }
-  return changes
-    .filter(({ rows }) => rows.some(({ kind }) => kind !== ''))
-    .map(dropStrayMarks)
+  return changes.map(dropStrayMarks)
 }
 
 /** If a change only adds or only deletes, its marked words came from a neighbor. */

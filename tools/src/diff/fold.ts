@@ -20,8 +20,8 @@ export interface Annotation {
 }
 
 interface FoldOptions {
-  /** How many unchanged lines to show around a change. */
-  readonly contextLines: number
+  /** How many unchanged lines to show around a change, or null to show all. */
+  readonly contextLines: number | null
   /** The definition that contains a line of the new file, to show on a fold. */
   readonly definitionAt?: (line: number) => string
   readonly annotations?: readonly Annotation[]
@@ -32,7 +32,10 @@ export function renderRows(
   { contextLines, definitionAt, annotations = [] }: FoldOptions,
 ): string {
   const isChange = rows.map(({ kind }) => kind !== '')
-  const ranges = splitIntoRanges(isChange, contextLines)
+  const ranges =
+    contextLines === null
+      ? [{ from: 0, to: rows.length, isFolded: false }]
+      : splitIntoRanges(isChange, contextLines)
   const lines = newLineNumbers(rows)
   const textAbove = new Map<number, Set<string>>()
   for (const { firstLine, lastLine, html } of annotations) {

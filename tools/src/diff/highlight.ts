@@ -123,6 +123,16 @@ export function highlightHtml(html: string, line: HighlightedLine): string {
   return result + html.slice(offset)
 }
 
+/** A comment, a string, a tag, an entity, or else a name in the code. */
+const HIGHLIGHTED_TOKEN = /<span class="(?:com|str)">[^<]*|<[^>]*>|&\w+;|[\w$]+/g
+
+/** Marks the uses of some names in a line of highlighted code. */
+export function emphasize(html: string, names: readonly string[]): string {
+  return html.replace(HIGHLIGHTED_TOKEN, (token) =>
+    names.includes(token) ? `<mark>${token}</mark>` : token,
+  )
+}
+
 function wrapInSpan(html: string, style: string): string {
   return style && html ? `<span class="${style}">${html}</span>` : html
 }

@@ -1,7 +1,8 @@
 /** Chooses what a diff opens on. */
 import { basePartName } from '../parts/find.ts'
 import { filterComparison, type PartComparison } from './compare.ts'
-import { listFiles, OUTLINES, type Outline } from './outlines.ts'
+import { listFiles, type Outline } from './outline.ts'
+import { OUTLINES } from './outlines.ts'
 
 /** An exercise has the number of its part. */
 export function partNumber(name: string): number {

@@ -5,6 +5,7 @@ import Handlebars from 'handlebars'
 import { headingAnchor } from '../markdown/anchor.ts'
 import { type Heading, parseHeadings } from '../markdown/read.ts'
 import type { PartComparison } from './compare.ts'
+import type { Step } from './steps.ts'
 
 /**
  * Returns the HTML to put before and after the text of a link.
@@ -35,13 +36,21 @@ export function createLinker(
   }
 }
 
+/** Sends a link to a section of the part's chapter to the step that has its code. */
+export function linkToSteps(link: Linker, part: string, steps: readonly Step[]): Linker {
+  return (target) => {
+    const step = steps.find(({ chapter }) => sectionPath(part, chapter) === target)
+    return step ? linkTo(`#step-${step.number}`) : link(target)
+  }
+}
+
 export function linkTo(url: string): ReturnType<Linker> {
   return [`<a href="${Handlebars.escapeExpression(url)}">`, '</a>']
 }
 
 /** Refers to a section of a part's chapter, as HTML. */
 export function citeChapter(link: Linker, part: string, heading: string): string {
-  const tags = link(`docs/${part}.md#${anchorFor(heading)}`)
+  const tags = link(sectionPath(part, heading))
   return `Chapter: ${tags.join(Handlebars.escapeExpression(heading))}`
 }
 
@@ -60,6 +69,10 @@ export function readMarkdown(root: string, file: string): string {
   } catch {
     return ''
   }
+}
+
+function sectionPath(part: string, heading: string): string {
+  return `docs/${part}.md#${anchorFor(heading)}`
 }
 
 function anchorFor(heading: string): string {

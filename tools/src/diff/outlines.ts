@@ -2,211 +2,506 @@
  * What each part's diff teaches. The steps are written down because the call graph
  * doesn't say which idea a method serves. `npm run check` reports stale ones.
  */
-
-/**
- * Declarations by file in `src`, separated by spaces, in the order to read them. A
- * class member goes without the name of its class.
- */
-export type Symbols = Readonly<Record<string, string>>
-
-interface StepOutline {
-  readonly title: string
-  /** The heading in the chapter. */
-  readonly chapter: string
-  /** A step shows those in `GROUPED_FILES`, and links to the others. */
-  readonly symbols: Symbols
-}
-
-export interface Outline {
-  /** The files in `src` that the chapter teaches, in its order. */
-  readonly files: string
-  readonly steps: readonly StepOutline[]
-  /** Changes in `GROUPED_FILES` that belong to none of the chapter's ideas. */
-  readonly other?: Symbols
-}
-
-/** The files whose changes are grouped by idea. */
-export const GROUPED_FILES = ['src/raft.ts', 'src/messages.ts']
-
-export function listFiles({ files }: Outline): string[] {
-  return files.split(/\s+/).map((file) => `src/${file}`)
-}
-
-export function listSymbols(symbols: Symbols): { path: string; name: string }[] {
-  return Object.entries(symbols).flatMap(([file, names]) =>
-    names.split(/\s+/).map((name) => ({ path: `src/${file}`, name })),
-  )
-}
-
-function step(title: string, chapter: string, symbols: Symbols): StepOutline {
-  return { title, chapter, symbols }
-}
+import type { Outline } from './outline.ts'
 
 export const OUTLINES: Readonly<Record<string, Outline>> = {
   part1: { files: 'raft.ts messages.ts', steps: [] },
   part2: {
     files: 'raft.ts messages.ts',
     steps: [
-      step('Keep a log', 'The replicated log', {
-        'messages.ts': 'Command LogEntry',
-        'raft.ts': 'log lastLogIndex termAt entryAt replaceFrom',
-      }),
-      step('Submit a command', 'Submitting a command', {
-        'raft.ts': 'submit MAX_COMMAND_LENGTH',
-      }),
-      step('Send entries', 'Sending entries', {
-        'messages.ts': 'AppendEntriesArgs',
-        'raft.ts': `nextIndex becomeLeader sendAppendEntries nextIndexOf entriesFrom
-          MAX_ENTRIES_LENGTH ENTRY_OVERHEAD`,
-      }),
-      step('Accept entries', 'Accepting entries', {
-        'raft.ts': 'appendEntries holds storeEntries',
-        'messages.ts': 'AppendEntriesReply',
-      }),
-      step('Apply entries', 'Applying entries', {
-        'raft.ts': `commitIndex lastApplied apply appendEntries commitUpTo orStop
-          ConsensusModuleOptions constructor`,
-        'messages.ts': 'AppliedEntry',
-      }),
-      step('Handle replies', 'Handling replies', {
-        'raft.ts': 'matchIndex becomeLeader onAppendReply noteProgress matchIndexOf',
-      }),
-      step('Restrict elections', 'The election restriction', {
-        'messages.ts': 'RequestVoteArgs',
-        'raft.ts': 'startElection requestVote isUpToDate',
-      }),
-      step('Commit', 'Committing', {
-        'raft.ts': 'advanceCommitIndex onAppendReply sendHeartbeats',
-      }),
+      {
+        title: 'Keep a log',
+        chapter: 'The replicated log',
+        sentence:
+          'Servers that executed commands in different orders would diverge, so each ' +
+          'records one order in its `log`, which changes only through `replaceFrom`.',
+        central: { 'messages.ts': 'LogEntry', 'raft.ts': 'log replaceFrom' },
+        rest: { 'messages.ts': 'Command', 'raft.ts': 'lastLogIndex termAt entryAt' },
+      },
+      {
+        title: 'Submit a command',
+        chapter: 'Submitting a command',
+        sentence:
+          'If any server could add commands, two might put different ones at the same ' +
+          'index, so `submit` accepts them only on the leader, and leaves the commit ' +
+          'to [Commit].',
+        central: { 'raft.ts': 'submit' },
+        rest: { 'raft.ts': 'MAX_COMMAND_LENGTH' },
+      },
+      {
+        title: 'Send entries',
+        chapter: 'Sending entries',
+        sentence:
+          'A command that only the leader has would die with it, so ' +
+          '`sendAppendEntries` sends each follower the entries from its `nextIndex` ' +
+          'on, a guess that [Handle replies] corrects.',
+        central: { 'messages.ts': 'AppendEntriesArgs', 'raft.ts': 'sendAppendEntries' },
+        rest: {
+          'raft.ts': `nextIndex becomeLeader nextIndexOf entriesFrom MAX_ENTRIES_LENGTH
+            ENTRY_OVERHEAD`,
+        },
+      },
+      {
+        title: 'Accept entries',
+        chapter: 'Accepting entries',
+        sentence:
+          "Appending whatever arrives would leave gaps and conflicts in a follower's " +
+          'log, so `holds` first checks the preceding entry, and `storeEntries` ' +
+          'truncates only where the terms differ.',
+        central: { 'raft.ts': 'appendEntries holds storeEntries' },
+        rest: { 'messages.ts': 'AppendEntriesReply' },
+      },
+      {
+        title: 'Apply entries',
+        chapter: 'Applying entries',
+        sentence:
+          'An uncommitted entry can still be overwritten, so `commitUpTo` applies ' +
+          'entries only up to the commit index, which a follower gets from ' +
+          '`leaderCommit` and the leader works out in [Commit].',
+        central: { 'raft.ts': 'commitUpTo appendEntries' },
+        rest: {
+          'raft.ts': `commitIndex lastApplied apply orStop ConsensusModuleOptions
+            constructor`,
+          'messages.ts': 'AppliedEntry',
+        },
+      },
+      {
+        title: 'Handle replies',
+        chapter: 'Handling replies',
+        sentence:
+          "A leader that ignored replies could neither repair a follower's log nor " +
+          'tell who has an entry, so a rejection moves `nextIndex` back, and a ' +
+          'success raises `matchIndex`, which [Commit] counts.',
+        central: { 'raft.ts': 'matchIndex onAppendReply' },
+        rest: { 'raft.ts': 'becomeLeader noteProgress matchIndexOf' },
+      },
+      {
+        title: 'Restrict elections',
+        chapter: 'The election restriction',
+        sentence:
+          'A leader that lacked a committed entry would overwrite it, so a voter ' +
+          'rejects any candidate whose `lastLogTerm` and `lastLogIndex` fail ' +
+          '`isUpToDate`.',
+        central: { 'raft.ts': 'requestVote isUpToDate' },
+        rest: { 'messages.ts': 'RequestVoteArgs', 'raft.ts': 'startElection' },
+      },
+      {
+        title: 'Commit',
+        chapter: 'Committing',
+        sentence:
+          "Even an entry on a majority can be overwritten if it's from an earlier " +
+          'term (Figure 8), so `advanceCommitIndex` counts copies only for an entry ' +
+          'of the current term, and earlier entries commit with it.',
+        central: { 'raft.ts': 'advanceCommitIndex onAppendReply' },
+        rest: { 'raft.ts': 'sendHeartbeats' },
+      },
     ],
     other: { 'raft.ts': 'report traceState traceEntries', 'messages.ts': 'Report' },
   },
   part3: {
     files: 'storage-interface.ts raft.ts storage.ts storage-replay.ts messages.ts',
     steps: [
-      step('Save the term and vote', 'When to persist', {
-        'raft.ts': `saveTermAndVote requestVote startElection becomeFollower currentTerm
-          storage ConsensusModuleOptions`,
-        'storage-interface.ts': 'Storage',
-        'storage.ts': 'saveTermAndVote',
-      }),
-      step('Save the log', 'When to persist', {
-        'raft.ts': 'lastSynced sync appendEntries advanceCommitIndex replaceFrom',
-        'storage.ts': 'saveEntries sync',
-      }),
-      step('Recover after a crash', 'Crash recovery', {
-        'raft.ts': 'constructor',
-        'storage.ts': 'load',
-        'storage-replay.ts': 'accepts add',
-      }),
-      step('Share an fsync with group commit', 'Group commit', {
-        'raft.ts': `submit replicateSoon replicate syncSoon syncBatch replicationTimer
-          syncTimer stop`,
-      }),
-      step('Keep one batch in flight', 'Backpressure', {
-        'raft.ts': `inFlight sendMore sendAppendEntries sendHeartbeats sendHeartbeat
-          onAccepted becomeLeader`,
-      }),
-      step('Handle late replies and lost batches', 'Handling replies', {
-        'raft.ts': 'sendAppendEntries onAppendReply onAccepted onRejected',
-      }),
-      step('Backtrack a term at a time', 'Fast log backtracking', {
-        'messages.ts': 'AppendEntriesReply',
-        'raft.ts': 'appendEntries conflictAt onRejected backtrackIndex',
-      }),
+      {
+        title: 'Save the term and vote',
+        chapter: 'When to persist',
+        sentence:
+          'A restarted server that had forgotten its vote could vote twice in one ' +
+          'term, so it calls `saveTermAndVote` whenever either changes, before it ' +
+          'sends anything.',
+        central: {
+          'storage-interface.ts': 'Storage',
+          'raft.ts': 'saveTermAndVote requestVote',
+        },
+        rest: {
+          'raft.ts': `startElection becomeFollower currentTerm storage
+            ConsensusModuleOptions`,
+          'storage.ts': 'saveTermAndVote',
+        },
+      },
+      {
+        title: 'Save the log',
+        chapter: 'When to persist',
+        sentence:
+          'A crash could erase an entry that had already counted toward a commit, so ' +
+          'a follower calls `sync` before it replies, and the leader counts its own ' +
+          'copy only up to `lastSynced`, which it advances in [Share an fsync with ' +
+          'group commit].',
+        central: { 'raft.ts': 'sync appendEntries advanceCommitIndex' },
+        rest: { 'raft.ts': 'lastSynced replaceFrom', 'storage.ts': 'saveEntries sync' },
+      },
+      {
+        title: 'Recover after a crash',
+        chapter: 'Crash recovery',
+        sentence:
+          'A restarted server would otherwise begin in term 0 with an empty log, so ' +
+          'the constructor calls `load`, which replays the records in the write-ahead ' +
+          'log.',
+        central: {
+          'raft.ts': 'constructor',
+          'storage.ts': 'load',
+          'storage-replay.ts': 'add',
+        },
+        rest: { 'storage-replay.ts': 'accepts' },
+      },
+      {
+        title: 'Share an fsync with group commit',
+        chapter: 'Group commit',
+        sentence:
+          "One fsync per command would hold throughput to the disk's fsync rate, so " +
+          '`submit` only calls `replicateSoon`, and the commands of one tick share a ' +
+          '`syncBatch` and the `sendMore` of [Keep one batch in flight].',
+        central: { 'raft.ts': 'replicateSoon replicate syncBatch' },
+        rest: { 'raft.ts': 'submit syncSoon replicationTimer syncTimer stop' },
+      },
+      {
+        title: 'Keep one batch in flight',
+        chapter: 'Backpressure',
+        sentence:
+          'Resending every unacknowledged entry would bury a slow follower in copies, ' +
+          'so `sendMore` sends it nothing while `inFlight` holds a batch, until a ' +
+          'reply clears that in [Handle late replies and lost batches].',
+        central: { 'raft.ts': 'inFlight sendMore sendAppendEntries' },
+        rest: { 'raft.ts': 'sendHeartbeats sendHeartbeat onAccepted becomeLeader' },
+      },
+      {
+        title: 'Handle late replies and lost batches',
+        chapter: 'Handling replies',
+        sentence:
+          'A late rejection could cause a needless resend, and a lost batch would ' +
+          'block its follower forever, so the leader ignores a rejection that ' +
+          '`isStale` because its `awaited` batch is no longer in flight, and finds a ' +
+          'lost batch with an empty request, whose rejection reaches `onRejected` and ' +
+          '[Backtrack a term at a time].',
+        central: { 'raft.ts': 'onAppendReply onAccepted onRejected' },
+        rest: { 'raft.ts': 'sendAppendEntries' },
+      },
+      {
+        title: 'Backtrack a term at a time',
+        chapter: 'Fast log backtracking',
+        sentence:
+          'Backing up one entry per round trip would be too slow after a long ' +
+          "conflict, so the follower's `conflictAt` names the conflicting term, and " +
+          "the leader's `backtrackIndex` skips all of it.",
+        central: { 'raft.ts': 'conflictAt backtrackIndex' },
+        rest: {
+          'messages.ts': 'AppendEntriesReply',
+          'raft.ts': 'appendEntries onRejected',
+        },
+      },
     ],
     other: {
       'raft.ts': 'startCampaignSoon resetElectionTimer entriesFrom',
       'messages.ts': 'Clock',
     },
   },
-  part4: { files: 'kv.ts service.ts client.ts raft.ts messages.ts', steps: [] },
+  part4: {
+    files: 'kv.ts service.ts client.ts raft.ts messages.ts',
+    steps: [
+      {
+        title: 'Build a deterministic store',
+        chapter: 'The replicated state machine',
+        sentence:
+          'Servers with the same log would diverge if the store consulted a clock or ' +
+          'a random number, so `apply` uses only the stored data, the operation and ' +
+          "its log `index`, which becomes the key's version for compare-and-swap.",
+        central: { 'kv.ts': 'Operation apply' },
+        rest: { 'kv.ts': 'KeyedOperation Result Condition holds change' },
+      },
+      {
+        title: 'Respond once the entry is applied',
+        chapter: 'Waiting for the commit',
+        sentence:
+          'An entry can still be lost after `submit` returns, so the client waits in ' +
+          '`proposalQueue` until that index is applied, and gets a result only if the ' +
+          'entry there `isOurs`.',
+        central: { 'service.ts': 'request apply' },
+        rest: { 'service.ts': 'Proposal answer' },
+      },
+      {
+        title: 'Report one of three outcomes',
+        chapter: 'The three outcomes',
+        sentence:
+          "The next leader may commit a deposed leader's entries or overwrite them, " +
+          'so reporting either success or failure could be false, and `onChange` ' +
+          'tells every waiting client that the outcome is `unknown`.',
+        central: { 'service.ts': 'Answer onChange' },
+      },
+      {
+        title: 'Retry only when it is safe',
+        chapter: 'Client retries',
+        sentence:
+          'Retrying a write whose outcome is unknown could execute it twice, so the ' +
+          'loop in [Find the leader] asks `mayRepeat`, which allows only reads and ' +
+          'operations that were not done, unless the rejection `isFinal`.',
+        central: { 'client.ts': 'Reply mayRepeat failureFor' },
+        rest: { 'client.ts': 'execute', 'kv.ts': 'isRead' },
+      },
+      {
+        title: 'Find the leader',
+        chapter: 'Finding the leader',
+        sentence:
+          'A client that stuck to one server would fail whenever the leader changed, ' +
+          'so after a redirect it calls `follow` and retries at once, and after any ' +
+          'other failure it calls `moveToBack` and takes a growing `pause`.',
+        central: { 'client.ts': 'attempt follow moveToBack' },
+        rest: { 'client.ts': 'pause discoverServers' },
+      },
+      {
+        title: 'Send reads through the log',
+        chapter: 'Stale reads',
+        sentence:
+          'A deposed leader may not know it, and would return old values if it read ' +
+          'its own store as `readStale` does, so even a read goes to `submit`, and ' +
+          'only the current leader can commit it.',
+        central: { 'service.ts': 'request readStale' },
+      },
+      {
+        title: 'Limit the waiting requests',
+        chapter: 'Backpressure and timeouts',
+        sentence:
+          'A leader without a quorum would pile up entries and keep clients waiting ' +
+          'forever, so `hasRoomFor` limits the queue, and a request ends with an ' +
+          'unknown outcome after `timeoutMs`.',
+        central: { 'service.ts': 'hasRoomFor DEFAULT_LIMITS request' },
+      },
+    ],
+  },
   part5: {
     files: `sessions.ts client-session.ts client.ts raft.ts messages.ts reads.ts
       service.ts`,
     steps: [
-      step('Recognize retries', 'Sessions', {
-        'client.ts': 'executeOnce register tryServers',
-        'client-session.ts': 'begin number',
-        'sessions.ts': 'executeEntry executeOnce acknowledge',
-      }),
-      step('Expire sessions', 'Session expiry', {
-        'service.ts': 'request',
-        'sessions.ts': 'apply advanceTime use expire evictOverLimit',
-      }),
-      step('Start each term with a no-op', 'The no-op entry', {
-        'messages.ts': 'LogEntry',
-        'raft.ts': 'becomeLeader commitUpTo entriesFrom',
-        'service.ts': 'apply',
-      }),
-      step('Serve reads with ReadIndex', 'ReadIndex', {
-        'raft.ts': `reads becomeLeader readIndex sendHeartbeatsSoon sendHeartbeats
-          sendAppendEntries onAppendReply`,
-        'reads.ts': 'constructor add begin confirm settle',
-        'service.ts': 'read confirm answerReadsAt',
-      }),
-      step('Read from a follower', 'Follower reads', {
-        'messages.ts': 'ReadIndexArgs ReadIndexReply Peer',
-        'raft.ts': 'readIndex onReadIndex',
-        'service.ts': 'refusalOf confirm',
-      }),
-      step('Read under a lease', 'Leader leases', {
-        'raft.ts': `LEASE_PROMISE_MS lease leaseLimitMs constructor becomeLeader
-          ConsensusModuleOptions Timing`,
-        'reads.ts': 'constructor isLeased add',
-      }),
-      step('Ignore candidates during a lease', 'Keeping the promise', {
-        'raft.ts': `requestVote heardLeaderRecently stickinessMs heardLeaderAt
-          appendEntries start withTimeoutsFrom`,
-      }),
+      {
+        title: 'Recognize retries',
+        chapter: 'Sessions',
+        sentence:
+          'A retry is a new log entry and would execute again, so every attempt that ' +
+          '`buildRequest` makes carries the same client ID and `serial`, and servers ' +
+          'answer a repeat from their cached `answers`, which they keep until the ' +
+          'client has acknowledged them.',
+        central: {
+          'sessions.ts': 'executeOnce executeEntry',
+          'client.ts': 'executeOnce',
+          'client-session.ts': 'number',
+        },
+        rest: {
+          'client.ts': 'register send tryServers',
+          'client-session.ts': 'begin acknowledged',
+          'sessions.ts': 'Session acknowledge',
+        },
+      },
+      {
+        title: 'Expire sessions',
+        chapter: 'Session expiry',
+        sentence:
+          'Servers that expired sessions by their own clocks would disagree on which ' +
+          'writes to execute, so the leader stamps some entries with the time ' +
+          '`elapsed` since its election, and applying them advances a shared `time`, ' +
+          'the only clock that `expire` reads.',
+        central: { 'sessions.ts': 'advanceTime expire', 'service.ts': 'request' },
+        rest: { 'sessions.ts': 'apply use evictOverLimit' },
+      },
+      {
+        title: 'Start each term with a no-op',
+        chapter: 'The no-op entry',
+        sentence:
+          "A new leader doesn't know which earlier entries are committed, so its " +
+          'reads could miss a write; it finds out by committing an entry with a null ' +
+          '`command`, and `Reads` holds every read until then, in [Serve reads with ' +
+          'ReadIndex].',
+        central: {
+          'raft.ts': 'becomeLeader',
+          'messages.ts': 'LogEntry',
+          'service.ts': 'apply',
+        },
+        rest: { 'raft.ts': 'commitUpTo entriesFrom' },
+      },
+      {
+        title: 'Serve reads with ReadIndex',
+        chapter: 'ReadIndex',
+        sentence:
+          'A deposed leader would serve stale data, so a read notes the `commitIndex` ' +
+          'and stays in `waiting` until a quorum has answered the next `round` of ' +
+          'heartbeats; the service then waits for that index to be applied, as [Read ' +
+          'from a follower] shows.',
+        central: { 'reads.ts': 'begin add confirm settle' },
+        rest: {
+          'raft.ts': `readIndex reads sendHeartbeatsSoon sendHeartbeats
+            sendAppendEntries onAppendReply`,
+          'reads.ts': 'Round',
+          'service.ts': 'read answerReadsAt',
+        },
+      },
+      {
+        title: 'Read from a follower',
+        chapter: 'Follower reads',
+        sentence:
+          'One server would have to serve every read, so a follower asks the `leader` ' +
+          'only for a read index, which `onReadIndex` returns once a quorum has ' +
+          'confirmed, and serves the read itself when `lastApplied` reaches that ' +
+          'index.',
+        central: { 'raft.ts': 'readIndex onReadIndex', 'service.ts': 'confirm' },
+        rest: {
+          'messages.ts': 'ReadIndexArgs ReadIndexReply Peer',
+          'service.ts': 'refusalOf',
+        },
+      },
+      {
+        title: 'Read under a lease',
+        chapter: 'Leader leases',
+        sentence:
+          'Every read would wait for a round of heartbeats, so the leader skips the ' +
+          'round while `isLeased`: in [Ignore candidates during a lease], followers ' +
+          'promise that `leaseLimitMs` will pass before they vote, and the lease ends ' +
+          'a little sooner to allow for clock drift.',
+        central: { 'reads.ts': 'isLeased constructor add' },
+        rest: {
+          'raft.ts': `LEASE_PROMISE_MS lease leaseLimitMs constructor becomeLeader
+            ConsensusModuleOptions Timing`,
+        },
+      },
+      {
+        title: 'Ignore candidates during a lease',
+        chapter: 'Keeping the promise',
+        sentence:
+          "Electing a new leader during a lease would make the old one's reads stale, " +
+          'so a server ignores candidates while `heardLeaderRecently`, and even sets ' +
+          '`heardLeaderAt` when it starts, in case it answered a leader right before ' +
+          'a crash.',
+        central: { 'raft.ts': 'requestVote heardLeaderRecently start' },
+        rest: { 'raft.ts': 'stickinessMs heardLeaderAt appendEntries withTimeoutsFrom' },
+      },
     ],
   },
   part6: {
     files: `raft.ts messages.ts snapshots.ts session-snapshot.ts sessions.ts kv.ts
       service.ts`,
     steps: [
-      step('Give the log a base', 'The compacted log', {
-        'messages.ts': 'Position',
-        'raft.ts': `log base lastLogIndex termAt holds entryAt entriesBetween entriesFrom
-          replaceFrom sync storeEntries sendHeartbeat`,
-      }),
-      step('Send a snapshot', 'InstallSnapshot', {
-        'messages.ts': 'InstallSnapshotArgs InstallSnapshotReply Peer',
-        'raft.ts': `InFlightRequest inFlight snapshots sendMore sendSnapshot sendChunk
-          onSnapshotReply onAppendReply onAccepted probe becomeFollower`,
-        'snapshots.ts': 'pieceFor noteReceived',
-      }),
-      step('Install a snapshot', 'Installing a snapshot', {
-        'raft.ts': `installSnapshot install noteSnapshot hearLeader appendEntries
-          becomeFollower`,
-        'snapshots.ts': 'receive install',
-      }),
-      step('Compact the log, but keep a tail', 'The tail', {
-        'raft.ts': 'continueSnapshotSoon compactBefore',
-        'snapshots.ts': 'tailOf',
-      }),
-      step('Include the sessions', 'What a snapshot contains', {
-        'session-snapshot.ts': 'snapshotLines',
-        'sessions.ts': 'snapshot restore',
-      }),
-      step('Take a snapshot in the background', 'Snapshots in the background', {
-        'raft.ts': 'takeSnapshot continueSnapshotSoon snapshotTimer stop',
-        'snapshots.ts': 'begin takeMore',
-      }),
-      step('Freeze and restore the state', "The state machine's side", {
-        'raft.ts': 'ConsensusModuleOptions',
-        'snapshots.ts': 'StateMachine',
-        'kv.ts': 'pairs',
-        'service.ts': 'snapshot restore',
-      }),
-      step('Decide when to take a snapshot', 'When to take a snapshot', {
-        'raft.ts': 'commitUpTo',
-        'snapshots.ts': 'noteApplied threshold isDue',
-      }),
-      step('Recover from a snapshot', 'Crash safety', {
-        'raft.ts': 'constructor noteSnapshot',
-        'snapshots.ts': 'recover',
-      }),
+      {
+        title: 'Give the log a base',
+        chapter: 'The compacted log',
+        sentence:
+          'After [Compact the log, but keep a tail] replaces old entries with a ' +
+          'snapshot of the state, the consistency check would have no term to ' +
+          'compare, so `base` remembers the index and term of the last discarded ' +
+          'entry, and offsets every lookup.',
+        central: { 'raft.ts': 'base termAt holds' },
+        rest: {
+          'messages.ts': 'Position',
+          'raft.ts': `log lastLogIndex entryAt entriesBetween entriesFrom replaceFrom
+            sync storeEntries sendHeartbeat`,
+        },
+      },
+      {
+        title: 'Send a snapshot',
+        chapter: 'InstallSnapshot',
+        sentence:
+          'A follower that needs discarded entries could never catch up, so ' +
+          '`sendSnapshot` sends the snapshot that [Take a snapshot in the background] ' +
+          'takes, in chunks; each starts at the offset that the follower has ' +
+          '`received`, until `endSending` closes the transfer.',
+        central: { 'raft.ts': 'sendMore sendSnapshot onSnapshotReply' },
+        rest: {
+          'messages.ts': 'InstallSnapshotArgs InstallSnapshotReply Peer',
+          'raft.ts': `InFlightRequest inFlight snapshots sendChunk onAppendReply
+            onAccepted probe becomeFollower`,
+          'snapshots.ts': 'pieceFor noteReceived',
+        },
+      },
+      {
+        title: 'Install a snapshot',
+        chapter: 'Installing a snapshot',
+        sentence:
+          'A late or partial snapshot would roll back or corrupt the state, so a ' +
+          'follower collects chunks only while `isNeeded`, and drops them in a new ' +
+          'term (`forgetArriving`); after the last chunk, `install` and ' +
+          '`noteSnapshot` replace its state, log and commit index together.',
+        central: { 'raft.ts': 'installSnapshot install', 'snapshots.ts': 'receive' },
+        rest: {
+          'raft.ts': 'noteSnapshot hearLeader appendEntries becomeFollower',
+          'snapshots.ts': 'install',
+        },
+      },
+      {
+        title: 'Compact the log, but keep a tail',
+        chapter: 'The tail',
+        sentence:
+          'A follower one entry behind would need a whole snapshot if the log were ' +
+          "compacted right up to the snapshot's end, so after [Take a snapshot in the " +
+          'background] has written one, `compactBefore` spares the recent entries ' +
+          'that `tailOf` picks.',
+        central: {
+          'snapshots.ts': 'tailOf',
+          'raft.ts': 'compactBefore continueSnapshotSoon',
+        },
+        rest: { 'snapshots.ts': 'TAIL_FRACTION intervalLength' },
+      },
+      {
+        title: 'Include the sessions',
+        chapter: 'What a snapshot contains',
+        sentence:
+          'With only keys in the snapshot, a restored server would execute a retried ' +
+          'write again, so the snapshot also holds each session, its cached `answers` ' +
+          'and the shared clock, `time`.',
+        central: {
+          'session-snapshot.ts': 'snapshotLines',
+          'sessions.ts': 'snapshot restoreLine',
+        },
+        rest: { 'sessions.ts': 'restore' },
+      },
+      {
+        title: 'Take a snapshot in the background',
+        chapter: 'Snapshots in the background',
+        sentence:
+          'Writing a large state in one go would stop heartbeats, so a timer calls ' +
+          '`takeMore` for each chunk of the state that [Freeze and restore the state] ' +
+          'freezes, while new entries go to a second log file (`startLog`) and the ' +
+          'old file stays until the snapshot is durable.',
+        central: {
+          'raft.ts': 'takeSnapshot continueSnapshotSoon',
+          'snapshots.ts': 'takeMore',
+        },
+        rest: { 'raft.ts': 'snapshotTimer stop', 'snapshots.ts': 'begin' },
+      },
+      {
+        title: 'Freeze and restore the state',
+        chapter: "The state machine's side",
+        sentence:
+          'A write applied between two chunks would leak into the snapshot and later ' +
+          'execute twice, so a snapshot reads a copy-on-write `clone` of the store ' +
+          'and the now immutable `Session` objects, and a restore builds a separate ' +
+          'state that it swaps in at the `end`.',
+        central: {
+          'snapshots.ts': 'StateMachine',
+          'kv.ts': 'pairs',
+          'session-snapshot.ts': 'Session',
+          'service.ts': 'restore',
+        },
+        rest: {
+          'raft.ts': 'ConsensusModuleOptions',
+          'service.ts': 'snapshot',
+          'sessions.ts': 'executeOnce save',
+        },
+      },
+      {
+        title: 'Decide when to take a snapshot',
+        chapter: 'When to take a snapshot',
+        sentence:
+          'Frequent snapshots would keep rewriting the whole state, and rare ones ' +
+          "would let the log fill the disk, so `noteApplied` adds up the commands' " +
+          'lengths, and `isDue` turns true at a `threshold` that grows with the last ' +
+          'snapshot.',
+        central: { 'raft.ts': 'commitUpTo', 'snapshots.ts': 'isDue threshold' },
+        rest: { 'snapshots.ts': 'noteApplied' },
+      },
+      {
+        title: 'Recover from a snapshot',
+        chapter: 'Crash safety',
+        sentence:
+          'A restarted server can no longer replay its log from entry 1, so `recover` ' +
+          'loads the latest snapshot into the state machine, and `noteSnapshot` ' +
+          'resumes committing and applying from its last entry.',
+        central: { 'raft.ts': 'constructor noteSnapshot', 'snapshots.ts': 'recover' },
+      },
     ],
     other: {
       'raft.ts': 'ENTRY_OVERHEAD report orStop traceState traceEntries',
@@ -217,58 +512,161 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
     files: `configuration.ts changes.ts raft.ts messages.ts snapshots.ts reads.ts
       handover.ts`,
     steps: [
-      step('Change one server at a time', 'One server at a time', {
-        'messages.ts': 'Member Configuration Outcome OnOutcome',
-        'raft.ts': 'changes changeTo',
-        'changes.ts': 'request immediateOutcome begin change noteCommitted',
-      }),
-      step('Keep configurations in the log', 'When a configuration takes effect', {
-        'messages.ts': 'LogEntry PlacedConfiguration',
-        'raft.ts': 'configurations replaceFrom becomeLeader constructor',
-        'configuration.ts': 'latest replaceFrom',
-      }),
-      step('Update quorums and peers', 'When a configuration takes effect', {
-        'raft.ts': `majority advanceCommitIndex reads peers connect connectPeers
-          ConsensusModuleOptions nextIndexOf matchIndexOf`,
-        'configuration.ts': 'reachedByMajority',
-        'reads.ts': 'settle',
-      }),
-      step('Put the configuration in snapshots', 'Rolling back a configuration', {
-        'messages.ts': 'SnapshotPosition InstallSnapshotArgs',
-        'raft.ts': 'takeSnapshot installSnapshot install',
-        'configuration.ts': 'at begin',
-        'snapshots.ts': 'begin pieceFor',
-      }),
-      step('Catch up as a learner', 'Learners', {
-        'raft.ts':
-          'onAccepted onSnapshotReply sendHeartbeats disconnectedAt onAppendReply',
-        'changes.ts': 'begin others noteAnswer advanceCatchUp goOn',
-      }),
-      step('Remove a server', 'Removing a server', {
-        'raft.ts': 'commitUpTo becomeFollower startPreVote',
-        'changes.ts': 'change trackDeparting noteAnswer resumeRemoval noteCommitted',
-        'configuration.ts': 'mayCampaign isRemoved',
-      }),
-      step('Hold a pre-vote', 'Pre-vote', {
-        'messages.ts': 'Peer',
-        'raft.ts': `startCampaignSoon startPreVote CampaignKind voteRequest campaignKind
-          askForVotes preVote onVoteReply countVotes startElection cancelCampaign
-          requestVote hearLeader becomeFollower becomeLeader stop`,
-      }),
-      step('Make leaders sticky', 'Leader stickiness', {
-        'raft.ts': 'stickinessMs requestVote preVote heardLeaderAt start',
-      }),
-      step('Step down with CheckQuorum', 'CheckQuorum', {
-        'raft.ts': 'sendHeartbeats hasLostQuorum becomeFollower',
-        'reads.ts': 'unconfirmed',
-      }),
-      step('Transfer leadership', 'Leadership transfer', {
-        'messages.ts': 'TimeoutNowArgs TimeoutNowReply RequestVoteArgs Peer',
-        'raft.ts': 'submit timeoutNow startElection requestVote hearLeader',
-        'changes.ts': 'handOver goOn askForElection endHandover',
-        'handover.ts': 'askForElection end',
-        'reads.ts': 'endLease',
-      }),
+      {
+        title: 'Change one server at a time',
+        chapter: 'One server at a time',
+        sentence:
+          'Two member lists (configurations) that differ by two servers could elect ' +
+          'two leaders, so `changeTo` gets one that adds or removes a single server, ' +
+          'and only once `commitIndex` covers both the previous configuration and the ' +
+          "leader's no-op, at `firstIndex`.",
+        central: { 'changes.ts': 'change immediateOutcome', 'raft.ts': 'changeTo' },
+        rest: {
+          'messages.ts': 'Member Configuration Outcome OnOutcome',
+          'raft.ts': 'changes',
+          'changes.ts': 'request begin noteCommitted',
+        },
+      },
+      {
+        title: 'Keep configurations in the log',
+        chapter: 'When a configuration takes effect',
+        sentence:
+          'If a configuration took effect only on commit, servers that missed the ' +
+          'commit could form a quorum of the old one, so a server uses the last of ' +
+          'the `configurations` in its log at once, and `replaceFrom` rolls it back ' +
+          'if its entry is overwritten.',
+        central: { 'configuration.ts': 'replaceFrom latest', 'raft.ts': 'replaceFrom' },
+        rest: {
+          'messages.ts': 'LogEntry PlacedConfiguration',
+          'raft.ts': 'configurations becomeLeader constructor',
+        },
+      },
+      {
+        title: 'Update quorums and peers',
+        chapter: 'When a configuration takes effect',
+        sentence:
+          'Counting every peer would let the learners of [Catch up as a learner] and ' +
+          'the removed servers of [Remove a server] decide a commit, so `majority` ' +
+          'and `reachedByMajority` count only the current `members`, while ' +
+          '`connectPeers` connects to those `others` too.',
+        central: {
+          'configuration.ts': 'reachedByMajority',
+          'raft.ts': 'advanceCommitIndex connectPeers',
+        },
+        rest: {
+          'raft.ts': `majority reads peers connect ConsensusModuleOptions nextIndexOf
+            matchIndexOf`,
+          'reads.ts': 'settle',
+        },
+      },
+      {
+        title: 'Put the configuration in snapshots',
+        chapter: 'Rolling back a configuration',
+        sentence:
+          "Compaction would discard the entry that lists the members, so a snapshot's " +
+          '`placed` field holds the configuration as of its last entry, and ' +
+          'installing the snapshot resets `configurations` to that.',
+        central: { 'raft.ts': 'takeSnapshot install', 'configuration.ts': 'begin' },
+        rest: {
+          'messages.ts': 'SnapshotPosition InstallSnapshotArgs',
+          'raft.ts': 'installSnapshot',
+          'configuration.ts': 'at',
+          'snapshots.ts': 'begin pieceFor',
+        },
+      },
+      {
+        title: 'Catch up as a learner',
+        chapter: 'Learners',
+        sentence:
+          'An empty server that counted toward the quorum could stall commits, so it ' +
+          'first copies the log as a learner, in rounds that end when `noteAnswer` ' +
+          'finds it at `roundEnd`; a round shorter than `electionTimeoutMs` makes it ' +
+          'a member, unless `goOn` has given up first.',
+        central: { 'changes.ts': 'CatchUp advanceCatchUp goOn' },
+        rest: {
+          'raft.ts': `onAccepted onSnapshotReply sendHeartbeats disconnectedAt
+            onAppendReply`,
+          'changes.ts': 'begin others noteAnswer newRound',
+        },
+      },
+      {
+        title: 'Remove a server',
+        chapter: 'Removing a server',
+        sentence:
+          'A server that the leader dropped at once would never hear of its removal, ' +
+          'so `trackDeparting` keeps it in `departingServers`, which still get ' +
+          'entries, until it acknowledges the commit or a deadline passes.',
+        central: { 'changes.ts': 'change trackDeparting noteAnswer' },
+        rest: { 'changes.ts': 'others resumeRemoval' },
+      },
+      {
+        title: 'Remove the leader',
+        chapter: 'Removing the leader',
+        sentence:
+          'A leader that removes itself may be the only server with that entry, and ' +
+          'leaving at once could strand the cluster, so it steps down only when ' +
+          '`noteCommitted` says that the entry has committed, and until then ' +
+          '`mayCampaign` lets it be reelected through [Hold a pre-vote].',
+        central: {
+          'changes.ts': 'noteCommitted',
+          'configuration.ts': 'mayCampaign',
+          'raft.ts': 'commitUpTo',
+        },
+        rest: { 'raft.ts': 'startPreVote', 'configuration.ts': 'isRemoved' },
+      },
+      {
+        title: 'Hold a pre-vote',
+        chapter: 'Pre-vote',
+        sentence:
+          'An isolated server would keep raising its term and depose a healthy leader ' +
+          'on its return, so `askForVotes` first sends a `preVote`, which changes no ' +
+          'state; a real election follows only if a quorum agrees before ' +
+          '`cancelCampaign` ends the attempt.',
+        central: { 'raft.ts': 'startPreVote preVote countVotes' },
+        rest: {
+          'messages.ts': 'Peer',
+          'raft.ts': `startCampaignSoon CampaignKind voteRequest campaignKind
+            askForVotes onVoteReply startElection cancelCampaign requestVote hearLeader
+            becomeFollower becomeLeader stop`,
+        },
+      },
+      {
+        title: 'Make leaders sticky',
+        chapter: 'Leader stickiness',
+        sentence:
+          'A server that has lost only its link to the leader could still win a ' +
+          'pre-vote, so the others ignore candidates while `heardLeaderRecently`, and ' +
+          '`stickinessMs` now applies even without leases.',
+        central: { 'raft.ts': 'stickinessMs heardLeaderRecently preVote' },
+        rest: { 'raft.ts': 'requestVote heardLeaderAt start' },
+      },
+      {
+        title: 'Step down with CheckQuorum',
+        chapter: 'CheckQuorum',
+        sentence:
+          'A leader that can send but not receive would commit nothing while its ' +
+          'heartbeats blocked any election, so before each round it checks ' +
+          '`hasLostQuorum`, and if so becomes a follower and clears `leaderId`.',
+        central: { 'raft.ts': 'hasLostQuorum sendHeartbeats' },
+        rest: { 'raft.ts': 'becomeFollower', 'reads.ts': 'unconfirmed' },
+      },
+      {
+        title: 'Transfer leadership',
+        chapter: 'Leadership transfer',
+        sentence:
+          'Shutting a leader down would leave clients waiting for an election ' +
+          'timeout, so it rejects commands from the start of a `handover` until ' +
+          '`endHandover`, and sends `timeoutNow` to a caught-up follower, whose vote ' +
+          'requests get past stickiness with `isHandover`.',
+        central: { 'changes.ts': 'handOver askForElection', 'raft.ts': 'timeoutNow' },
+        rest: {
+          'messages.ts': 'TimeoutNowArgs TimeoutNowReply RequestVoteArgs Peer',
+          'raft.ts': 'submit startElection requestVote hearLeader',
+          'changes.ts': 'goOn endHandover',
+          'handover.ts': 'askForElection end',
+          'reads.ts': 'endLease',
+        },
+      },
     ],
     other: { 'raft.ts': 'orStop traceState' },
   },

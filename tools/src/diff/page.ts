@@ -6,9 +6,9 @@ import { explainedRanges, readChapterPassages } from './chapter.ts'
 import { enclosingDefinitionFinder, type PartComparison } from './compare.ts'
 import { type Annotation, renderRows } from './fold.ts'
 import { outlineFor, partNumber, splitLesson } from './lesson.ts'
-import { citeChapter, createLinker, fileAnchor } from './links.ts'
+import { citeChapter, createLinker, fileAnchor, linkToSteps } from './links.ts'
 import { readChangeNote } from './note.ts'
-import { GROUPED_FILES } from './outlines.ts'
+import { GROUPED_FILES } from './outline.ts'
 import { renderSteps, stepAnnotations } from './render-steps.ts'
 import { changedRows, unpairedRows } from './rows.ts'
 import { findSyntaxErrors, groupByIdea } from './steps.ts'
@@ -37,7 +37,6 @@ export function renderDiffPage(
   site?: SiteFrame,
 ): string {
   const { from, to } = comparison
-  const link = createLinker(root, comparison, site?.urlOf)
   // Notes and chapters describe what a part adds, so a reversed pair gets none.
   const addedParts = listParts(root).filter(
     (part) => partNumber(from) < partNumber(part) && partNumber(part) <= partNumber(to),
@@ -46,6 +45,8 @@ export function renderDiffPage(
   const [lesson, rest] = splitLesson(comparison)
   const outline = outlineFor(comparison)
   const grouping = outline ? groupByIdea(lesson, outline) : { steps: [], other: [] }
+  const link = createLinker(root, comparison, site?.urlOf)
+  const noteLink = linkToSteps(link, to, grouping.steps)
   const annotate = (path: string, text: string): Annotation[] => [
     ...stepAnnotations(grouping.steps, path),
     ...explainedRanges(text, path, passages).map(({ passage, ...range }) => ({
@@ -61,7 +62,7 @@ export function renderDiffPage(
     from,
     to,
     isReversed: partNumber(from) > partNumber(to),
-    notes: addedParts.map((part) => readChangeNote(root, part, link) ?? { part }),
+    notes: addedParts.map((part) => readChangeNote(root, part, noteLink) ?? { part }),
     ...renderSteps(grouping, (heading) => citeChapter(link, to, heading)),
     syntaxErrors: outline && findSyntaxErrors(lesson),
     hasLesson: files.length > 0,

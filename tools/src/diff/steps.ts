@@ -1,21 +1,23 @@
 /** Groups the changes between neighboring parts by idea, following outlines.ts. */
 import { findSyntaxError } from '../source/definitions.ts'
-import { type Change, splitChanges } from './changes.ts'
+import { type Change, isChanged, splitChanges } from './changes.ts'
 import type { PartComparison } from './compare.ts'
-import { type Declaration, findDeclarations } from './declarations.ts'
-import { GROUPED_FILES, listSymbols, type Outline } from './outlines.ts'
+import {
+  GROUPED_FILES,
+  listSymbols,
+  type Outline,
+  type StepOutline,
+  type Symbols,
+} from './outline.ts'
 
-/** A declaration in a file that the page shows in file order. */
-export interface Pointer extends Declaration {
-  readonly path: string
-}
-
-export interface Step {
+export interface Step extends Pick<StepOutline, 'title' | 'chapter' | 'sentence'> {
   readonly number: number
-  readonly title: string
-  readonly chapter: string
-  readonly changes: readonly Change[]
-  readonly pointers: readonly Pointer[]
+  /** These may be unchanged, where a part puts old code to a new use. */
+  readonly central: readonly Change[]
+  /** The other changes that the step shows. */
+  readonly rest: readonly Change[]
+  /** The changes that it only links to. */
+  readonly linked: readonly Change[]
 }
 
 export interface Grouping {
@@ -24,28 +26,49 @@ export interface Grouping {
   readonly other: readonly Change[]
 }
 
-/** Skips symbols that are missing or unchanged, since readers edit the parts. */
+/** Skips symbols that are missing, and steps with no change, since readers edit parts. */
 export function groupByIdea(lesson: PartComparison, outline: Outline): Grouping {
-  const changes = lesson.changed
-    .filter(({ path }) => GROUPED_FILES.includes(path))
-    .flatMap(splitChanges)
-  const pointers = findPointers(lesson)
+  const all = [
+    ...lesson.changed,
+    ...lesson.added.map(({ path, text }) => ({ path, before: '', after: text })),
+  ].flatMap(splitChanges)
+  const find = (symbols?: Symbols) =>
+    listSymbols(symbols).flatMap(({ path, name }) =>
+      all.filter((each) => each.path === path && each.declaration?.name === name),
+    )
   const steps = outline.steps
-    .map(({ title, chapter, symbols }) => ({
-      title,
-      chapter,
-      changes: listSymbols(symbols).flatMap(({ path, name }) =>
-        changes.filter((each) => each.path === path && each.declaration?.name === name),
-      ),
-      pointers: listSymbols(symbols).flatMap(
-        ({ path, name }) =>
-          pointers.find((each) => each.path === path && each.name === name) ?? [],
-      ),
-    }))
-    .filter((step) => step.changes.length + step.pointers.length > 0)
+    .map((step) => {
+      const central = find(step.central)
+      const others = find(step.rest).filter(isChanged)
+      // A step whose central code was renamed still has to show something.
+      const rest = central.length > 0 ? others.filter(isGrouped) : others
+      const linked = others.filter((change) => !rest.includes(change))
+      return { ...step, central, rest, linked }
+    })
+    .filter((step) => changesOf(step).some(isChanged))
     .map((step, i) => ({ ...step, number: i + 1 }))
-  const shown = new Set(steps.flatMap((step) => step.changes))
-  return { steps, other: changes.filter((change) => !shown.has(change)) }
+  const inSteps = new Set(steps.flatMap(changesOf))
+  const other = all.filter(
+    (change) => isGrouped(change) && isChanged(change) && !inSteps.has(change),
+  )
+  return { steps, other }
+}
+
+export function changesOf({ central, rest, linked }: Omit<Step, 'number'>): Change[] {
+  return [...central, ...rest, ...linked]
+}
+
+/** The steps that a declaration serves besides this one. */
+export function otherStepsWith(
+  change: Change,
+  step: Step,
+  steps: readonly Step[],
+): Step[] {
+  return steps.filter((each) => each !== step && changesOf(each).includes(change))
+}
+
+function isGrouped({ path }: Change): boolean {
+  return GROUPED_FILES.includes(path)
 }
 
 /** Steps can't find their declarations in a file that doesn't parse. */
@@ -63,21 +86,4 @@ export function findSyntaxErrors({
     const error = findSyntaxError(text, file)
     return error ? `${file}, ${error}` : []
   })
-}
-
-/** The declarations that gain lines, in the files that aren't grouped. */
-function findPointers({ added, changed }: PartComparison): Pointer[] {
-  const pointersIn = (path: string, text: string) =>
-    findDeclarations(text, path).map((declaration) => ({ ...declaration, path }))
-  const edited = changed
-    .filter(({ path }) => !GROUPED_FILES.includes(path))
-    .flatMap(({ path, after, diff }) => {
-      const addedLines = diff.blocks
-        .flatMap(({ lines }) => lines)
-        .flatMap((line) => (line.oldNumber === undefined ? line.newNumber : []))
-      return pointersIn(path, after).filter(({ firstLine, lastLine }) =>
-        addedLines.some((line) => firstLine <= line && line <= lastLine),
-      )
-    })
-  return [...added.flatMap(({ path, text }) => pointersIn(path, text)), ...edited]
 }

@@ -15,7 +15,7 @@ import { findFile, readParts } from '../../src/diff/arguments.ts'
 import { compareParts } from '../../src/diff/compare.ts'
 import { splitLesson } from '../../src/diff/lesson.ts'
 import { fileAnchor } from '../../src/diff/links.ts'
-import { GROUPED_FILES } from '../../src/diff/outlines.ts'
+import { GROUPED_FILES } from '../../src/diff/outline.ts'
 import { listFolder } from '../../src/parts/files.ts'
 import { seriousAccessibilityProblems } from '../accessibility.ts'
 import { pageTest } from '../browser/page-test.ts'
@@ -134,6 +134,14 @@ test.each([2, 3, 4, 5, 6, 7])(
       if (GROUPED_FILES.includes(path))
         expectAllChanges(boxesOf(html, path), before, after)
     }
+
+    const steps = html.match(/<section class="step" id="step-.*?<\/section>/gs) ?? []
+    expect(steps.length).toBeGreaterThan(1)
+    for (const step of steps) expect(step).toMatch(/"sentence".*<figure>.*"ins"/s)
+    const [notes = ''] =
+      /<section class="notes".*?(<details|<\/section)/s.exec(html) ?? []
+    for (const note of notes.split('<p>').slice(1))
+      expect(note).toMatch(/href="(#|\.\.\/\.\.\/source\/)/)
 
     const sitePages = [
       ...listFolder(join(ROOT, 'docs')).map((file) => file.replace(/\.md$/, '')),

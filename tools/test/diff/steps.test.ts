@@ -18,7 +18,7 @@ const classOf = (...members: string[]) => `export class A {${members.join('')}}\
 
 const BEFORE = classOf(method('appendEntries', 'if (a) {', '}'), method('majority', '2'))
 const AFTER = classOf(
-  method('appendEntries', 'sync()'),
+  method('appendEntries', 'sync(conflictAt, "sync") // sync'),
   method('sync', 'if (a) {', '}'),
   method('majority', '2'),
 )
@@ -29,6 +29,10 @@ const CHAPTER = `# Three
 \`\`\`ts
 load() {
 \`\`\`
+`
+
+const NOTE = `## What this part adds
+[Recovery](../docs/part3.md#crash-recovery) and [more](../docs/part3.md#three).
 `
 
 function write(path: string, text: string) {
@@ -42,7 +46,8 @@ beforeEach(() => {
     write(`${part}/src/messages.ts`, '')
     write(`${part}/test/lab.ts`, '')
   }
-  write('part3/src/storage.ts', classOf(method('load')))
+  write('part3/src/storage.ts', classOf(method('load'), method('saveEntries')))
+  write('part3/README.md', NOTE)
   write('docs/part3.md', CHAPTER)
 })
 
@@ -75,12 +80,34 @@ test('a step shows whole declarations, and says which ones it shares', () => {
   expect(section(page, 'other')).toBe('')
 })
 
-test('a step leads to its place in a new file, which names the chapter', () => {
+test('a step shows its central code from any file, and links to the rest', () => {
   const page = render()
-  const [, id] = /href="#([^"]*)"><code>load/.exec(section(page, 'step-2')) ?? []
-  const place = section(page, id ?? '')
-  expect(textOf(place)).toContain('Chapter: Crash recovery (docs/part3.md:3)')
-  expect(rowsIn(place)[0]).toMatchObject({ line: 2, text: '  load() {' })
+  expect(captions(section(page, 'step-2'))).toEqual(['storage.ts, adds load'])
+  expect(textOf(section(page, 'file-src-storage-ts'))).toContain(
+    'Step 2: Recover after a crash · Chapter: Crash recovery (docs/part3.md:3)',
+  )
+  const [, id] = /href="#([^"]*)"><code>saveEntries/.exec(section(page, 'step-1')) ?? []
+  expect(rowsIn(section(page, id ?? ''))[0]).toMatchObject({ text: '  saveEntries() {' })
+})
+
+test('a step whose central code is gone shows what it would link to', () => {
+  write('part3/src/raft.ts', BEFORE.replace('appendEntries', 'mine'))
+  write('part2/src/raft.ts', BEFORE.replace('appendEntries', 'mine'))
+  expect(captions(section(render(), 'step-1'))).toEqual(['storage.ts, adds saveEntries'])
+})
+
+test('a shared declaration emphasizes the names in each step’s sentence', () => {
+  const page = render()
+  const marks = (id: string) =>
+    /in <code>appendEntries.*?<\/figure>/s
+      .exec(section(page, id))?.[0]
+      .match(/(?<=<mark>)\w+/g)
+  expect(marks('step-1')).toEqual(['sync'])
+  expect(marks('step-3')).toEqual(['conflictAt'])
+})
+
+test('a note’s link to a section of the chapter leads to its step', () => {
+  expect(render()).toContain('<a href="#step-2">Recovery</a> and more <span')
 })
 
 test.each([
@@ -152,12 +179,14 @@ test('one file, an exercise, and reversed or distant parts are in file order', (
 const SAVE = {
   title: 'Save',
   chapter: 'When to persist',
-  symbols: { 'raft.ts': 'sync' },
+  sentence: 'Call `sync`, for [Load] to read.',
+  central: { 'raft.ts': 'sync' },
 }
 const LOAD = {
   title: 'Load',
   chapter: 'Crash recovery',
-  symbols: { 'storage.ts': 'load' },
+  sentence: 'Call `load`.',
+  central: { 'storage.ts': 'load' },
 }
 const OUTLINE = {
   files: 'raft.ts messages.ts storage.ts',
@@ -173,16 +202,25 @@ test.each([
   ['#sync changes', { steps: [LOAD] }],
   [
     'no change to src/raft.ts#majority',
-    { steps: [SAVE, { ...LOAD, symbols: { 'raft.ts': 'majority' } }] },
+    { steps: [SAVE, { ...LOAD, rest: { 'raft.ts': 'majority' } }] },
   ],
   [
     'no change to src/storage.ts#gone',
-    { steps: [SAVE, { ...LOAD, symbols: { 'storage.ts': 'gone' } }] },
+    { steps: [SAVE, { ...LOAD, rest: { 'storage.ts': 'gone' } }] },
   ],
   ['#gone is unchanged', { other: { 'raft.ts': 'appendEntries gone' } }],
-  ['no heading "Gone"', { steps: [{ ...SAVE, chapter: 'Gone' }] }],
+  ['no heading "Gone"', { steps: [{ ...SAVE, chapter: 'Gone' }, LOAD] }],
   ['"Save" comes earlier', { steps: [LOAD, SAVE] }],
-  ['storage.ts is taught', { files: 'raft.ts messages.ts', steps: [SAVE] }],
+  [
+    'storage.ts is taught',
+    { files: 'raft.ts messages.ts', steps: [{ ...SAVE, sentence: '' }] },
+  ],
+  ['names gone, which', { steps: [SAVE, { ...LOAD, sentence: 'Call `gone`.' }] }],
+  ['refers to "Load"', { steps: [SAVE] }],
+  [
+    'names nothing that changes in src/raft.ts#sync',
+    { steps: [SAVE, { ...LOAD, rest: SAVE.central }] },
+  ],
   ['no src/gone.ts', { files: `${OUTLINE.files} gone.ts` }],
 ])('the check reports: %s', (problem, edit) => {
   expect(checkOutline(root, 'part2', 'part3', { ...OUTLINE, ...edit })).toEqual([
