@@ -195,7 +195,7 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
     },
   },
   part4: {
-    files: 'kv.ts service.ts client.ts raft.ts messages.ts',
+    files: 'kv.ts service.ts client.ts hedger.ts raft.ts messages.ts',
     steps: [
       {
         title: 'Build a deterministic store',
@@ -230,9 +230,9 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Retry only when it is safe',
         chapter: 'Client retries',
         sentence:
-          'Retrying a write whose outcome is unknown could execute it twice, so the ' +
-          'loop in [Find the leader] asks `mayRepeat`, which allows only reads and ' +
-          'operations that were not done, unless the rejection `isFinal`.',
+          'Retrying a write whose outcome is unknown could execute it twice, so ' +
+          '`mayRepeat` lets the loop in [Find the leader] resend only two things: a ' +
+          'read, or an operation that was not done, unless its rejection `isFinal`.',
         central: { 'client.ts': 'Reply mayRepeat failureFor' },
         rest: { 'client.ts': 'execute', 'kv.ts': 'isRead' },
       },
@@ -241,10 +241,22 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         chapter: 'Finding the leader',
         sentence:
           'A client that stuck to one server would fail whenever the leader changed, ' +
-          'so after a redirect it calls `follow` and retries at once, and after any ' +
-          'other failure it calls `moveToBack` and takes a growing `pause`.',
+          'so between attempts, which go through [Hedge against a frozen server], it ' +
+          'will `follow` a redirect, or else `moveToBack` the server and take a ' +
+          'growing `pause`.',
         central: { 'client.ts': 'attempt follow moveToBack' },
         rest: { 'client.ts': 'pause discoverServers' },
+      },
+      {
+        title: 'Hedge against a frozen server',
+        chapter: 'Finding the leader',
+        sentence:
+          'A frozen server would hold a client until its deadline, so after ' +
+          '`HEDGE_AFTER_MS` of silence, `next` leaves a read `open` and lets the ' +
+          'client try another server, and then returns whichever reply has `arrived` ' +
+          'first.',
+        central: { 'hedger.ts': 'next send', 'client.ts': 'prefer' },
+        rest: { 'hedger.ts': 'signal HEDGE_AFTER_MS' },
       },
       {
         title: 'Send reads through the log',
@@ -274,27 +286,36 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Recognize retries',
         chapter: 'Sessions',
         sentence:
-          'A retry is a new log entry and would execute again, so every attempt that ' +
-          '`buildRequest` makes carries the same client ID and `serial`, and servers ' +
-          'answer a repeat from their cached `answers`, which they keep until the ' +
-          'client has acknowledged them.',
+          'A retry is a new log entry and would execute again, so every attempt at a ' +
+          'write carries the same client ID and `serial`, and a server that finds a ' +
+          '`cached` response for them returns it, until [Discard acknowledged ' +
+          'responses] drops it.',
         central: {
           'sessions.ts': 'executeOnce executeEntry',
           'client.ts': 'executeOnce',
-          'client-session.ts': 'number',
         },
-        rest: {
-          'client.ts': 'register send tryServers',
-          'client-session.ts': 'begin acknowledged',
+        rest: { 'client.ts': 'register send tryServers', 'client-session.ts': 'number' },
+      },
+      {
+        title: 'Discard acknowledged responses',
+        chapter: 'The session table',
+        sentence:
+          'Cached `answers` would pile up forever, so each write says up to which ' +
+          'sequence number its client has `acknowledged` them, and servers drop ' +
+          'those; a client stays within a `WINDOW` of that number, so servers also ' +
+          'drop anything older than that.',
+        central: {
           'sessions.ts': 'Session acknowledge',
+          'client-session.ts': 'acknowledged freeSlots',
         },
+        rest: { 'client-session.ts': 'number begin' },
       },
       {
         title: 'Expire sessions',
         chapter: 'Session expiry',
         sentence:
-          'Servers that expired sessions by their own clocks would disagree on which ' +
-          'writes to execute, so the leader stamps some entries with the time ' +
+          'If each server timed sessions by its own clock, they would disagree on ' +
+          'which writes to execute, so the leader stamps some entries with the time ' +
           '`elapsed` since its election, and applying them advances a shared `time`, ' +
           'the only clock that `expire` reads.',
         central: { 'sessions.ts': 'advanceTime expire', 'service.ts': 'request' },
@@ -306,24 +327,24 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         sentence:
           "A new leader doesn't know which earlier entries are committed, so its " +
           'reads could miss a write; it finds out by committing an entry with a null ' +
-          '`command`, and `Reads` holds every read until then, in [Serve reads with ' +
-          'ReadIndex].',
+          'command, whose index `Reads` keeps as `firstIndex`, the lowest read index ' +
+          'that [Serve reads with ReadIndex] gives out.',
         central: {
           'raft.ts': 'becomeLeader',
-          'messages.ts': 'LogEntry',
+          'reads.ts': 'constructor',
           'service.ts': 'apply',
         },
-        rest: { 'raft.ts': 'commitUpTo entriesFrom' },
+        rest: { 'messages.ts': 'LogEntry', 'raft.ts': 'commitUpTo entriesFrom' },
       },
       {
         title: 'Serve reads with ReadIndex',
         chapter: 'ReadIndex',
         sentence:
-          'A deposed leader would serve stale data, so a read notes the `commitIndex` ' +
-          'and stays in `waiting` until a quorum has answered the next `round` of ' +
-          'heartbeats; the service then waits for that index to be applied, as [Read ' +
-          'from a follower] shows.',
-        central: { 'reads.ts': 'begin add confirm settle' },
+          'A deposed leader would serve stale data, so a read notes `commitIndex`, or ' +
+          "`firstIndex` if that's higher, and stays in `waiting` until a quorum has " +
+          'answered the next `round` of heartbeats; the service then waits for that ' +
+          'index to be applied, as [Read from a follower] shows.',
+        central: { 'reads.ts': 'add begin confirm settle' },
         rest: {
           'raft.ts': `readIndex reads sendHeartbeatsSoon sendHeartbeats
             sendAppendEntries onAppendReply`,
@@ -335,10 +356,9 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Read from a follower',
         chapter: 'Follower reads',
         sentence:
-          'One server would have to serve every read, so a follower asks the `leader` ' +
-          'only for a read index, which `onReadIndex` returns once a quorum has ' +
-          'confirmed, and serves the read itself when `lastApplied` reaches that ' +
-          'index.',
+          'Without this, one server has to serve every read; with it, a follower asks ' +
+          'the `leader` only for a confirmed read index, through `onReadIndex`, and ' +
+          'serves the read itself when `lastApplied` reaches that index.',
         central: { 'raft.ts': 'readIndex onReadIndex', 'service.ts': 'confirm' },
         rest: {
           'messages.ts': 'ReadIndexArgs ReadIndexReply Peer',
@@ -349,10 +369,10 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Read under a lease',
         chapter: 'Leader leases',
         sentence:
-          'Every read would wait for a round of heartbeats, so the leader skips the ' +
-          'round while `isLeased`: in [Ignore candidates during a lease], followers ' +
-          'promise that `leaseLimitMs` will pass before they vote, and the lease ends ' +
-          'a little sooner to allow for clock drift.',
+          'Without a lease, every read waits for a round of heartbeats; while ' +
+          '`isLeased`, the leader skips the round, because followers ignore ' +
+          'candidates for `leaseLimitMs` ([Ignore candidates during a lease]), and ' +
+          '`leaseMs` is shorter still, to allow for clock drift.',
         central: { 'reads.ts': 'isLeased constructor add' },
         rest: {
           'raft.ts': `LEASE_PROMISE_MS lease leaseLimitMs constructor becomeLeader
@@ -374,14 +394,14 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
   },
   part6: {
     files: `raft.ts messages.ts snapshots.ts session-snapshot.ts sessions.ts kv.ts
-      service.ts`,
+      service.ts storage-interface.ts`,
     steps: [
       {
         title: 'Give the log a base',
         chapter: 'The compacted log',
         sentence:
-          'After [Compact the log, but keep a tail] replaces old entries with a ' +
-          'snapshot of the state, the consistency check would have no term to ' +
+          'Once a snapshot of the state replaces the oldest entries ([Compact the ' +
+          'log, but keep a tail]), the consistency check would have no term to ' +
           'compare, so `base` remembers the index and term of the last discarded ' +
           'entry, and offsets every lookup.',
         central: { 'raft.ts': 'base termAt holds' },
@@ -396,8 +416,8 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         chapter: 'InstallSnapshot',
         sentence:
           'A follower that needs discarded entries could never catch up, so ' +
-          '`sendSnapshot` sends the snapshot that [Take a snapshot in the background] ' +
-          'takes, in chunks; each starts at the offset that the follower has ' +
+          '`sendSnapshot` sends it the latest snapshot (from [Take a snapshot in the ' +
+          'background]) in chunks, each starting at the offset that it has ' +
           '`received`, until `endSending` closes the transfer.',
         central: { 'raft.ts': 'sendMore sendSnapshot onSnapshotReply' },
         rest: {
@@ -426,9 +446,9 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         chapter: 'The tail',
         sentence:
           'A follower one entry behind would need a whole snapshot if the log were ' +
-          "compacted right up to the snapshot's end, so after [Take a snapshot in the " +
-          'background] has written one, `compactBefore` spares the recent entries ' +
-          'that `tailOf` picks.',
+          "compacted right up to the snapshot's end, so when [Take a snapshot in the " +
+          'background] completes a snapshot, `compactBefore` spares the recent ' +
+          'entries that `tailOf` picks.',
         central: {
           'snapshots.ts': 'tailOf',
           'raft.ts': 'compactBefore continueSnapshotSoon',
@@ -453,23 +473,24 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         chapter: 'Snapshots in the background',
         sentence:
           'Writing a large state in one go would stop heartbeats, so a timer calls ' +
-          '`takeMore` for each chunk of the state that [Freeze and restore the state] ' +
-          'freezes, while new entries go to a second log file (`startLog`) and the ' +
-          'old file stays until the snapshot is durable.',
+          '`takeMore` for one chunk at a time of the state frozen in [Freeze and ' +
+          'restore the state]; `startLog` can come first here because the old log ' +
+          'file stays until a durable snapshot covers it.',
         central: {
           'raft.ts': 'takeSnapshot continueSnapshotSoon',
           'snapshots.ts': 'takeMore',
+          'storage-interface.ts': 'Storage',
         },
-        rest: { 'raft.ts': 'snapshotTimer stop', 'snapshots.ts': 'begin' },
+        rest: { 'raft.ts': 'snapshotTimer stop', 'snapshots.ts': 'begin pauseAfter' },
       },
       {
         title: 'Freeze and restore the state',
         chapter: "The state machine's side",
         sentence:
           'A write applied between two chunks would leak into the snapshot and later ' +
-          'execute twice, so a snapshot reads a copy-on-write `clone` of the store ' +
-          'and the now immutable `Session` objects, and a restore builds a separate ' +
-          'state that it swaps in at the `end`.',
+          'execute twice, so each `Session` is now immutable, a snapshot reads a ' +
+          'copy-on-write `clone` of the store, and `restore` builds a separate state ' +
+          "and swaps it in when it's complete.",
         central: {
           'snapshots.ts': 'StateMachine',
           'kv.ts': 'pairs',
@@ -489,7 +510,7 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
           'Frequent snapshots would keep rewriting the whole state, and rare ones ' +
           "would let the log fill the disk, so `noteApplied` adds up the commands' " +
           'lengths, and `isDue` turns true at a `threshold` that grows with the last ' +
-          'snapshot.',
+          "snapshot's size.",
         central: { 'raft.ts': 'commitUpTo', 'snapshots.ts': 'isDue threshold' },
         rest: { 'snapshots.ts': 'noteApplied' },
       },
@@ -516,10 +537,10 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Change one server at a time',
         chapter: 'One server at a time',
         sentence:
-          'Two member lists (configurations) that differ by two servers could elect ' +
-          'two leaders, so `changeTo` gets one that adds or removes a single server, ' +
-          'and only once `commitIndex` covers both the previous configuration and the ' +
-          "leader's no-op, at `firstIndex`.",
+          'Two member lists (configurations) that differ by two servers can have ' +
+          'disjoint quorums and elect two leaders, so each `changeTo` adds or removes ' +
+          'a single server, and waits for `commitIndex` to cover both the previous ' +
+          "change and the leader's no-op, at `firstIndex`.",
         central: { 'changes.ts': 'change immediateOutcome', 'raft.ts': 'changeTo' },
         rest: {
           'messages.ts': 'Member Configuration Outcome OnOutcome',
@@ -531,10 +552,10 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Keep configurations in the log',
         chapter: 'When a configuration takes effect',
         sentence:
-          'If a configuration took effect only on commit, servers that missed the ' +
-          'commit could form a quorum of the old one, so a server uses the last of ' +
-          'the `configurations` in its log at once, and `replaceFrom` rolls it back ' +
-          'if its entry is overwritten.',
+          'If a configuration took effect only on commit, servers that had missed two ' +
+          'commits could elect a second leader, so a server uses the `latest` of the ' +
+          '`configurations` in its log at once, and falls back to the one before if ' +
+          'that entry is overwritten.',
         central: { 'configuration.ts': 'replaceFrom latest', 'raft.ts': 'replaceFrom' },
         rest: {
           'messages.ts': 'LogEntry PlacedConfiguration',
@@ -545,10 +566,10 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Update quorums and peers',
         chapter: 'When a configuration takes effect',
         sentence:
-          'Counting every peer would let the learners of [Catch up as a learner] and ' +
-          'the removed servers of [Remove a server] decide a commit, so `majority` ' +
-          'and `reachedByMajority` count only the current `members`, while ' +
-          '`connectPeers` connects to those `others` too.',
+          'A leader also replicates to non-members ([Add a server as a learner] and ' +
+          '[Remove a server]), whose copies must not decide a commit, so ' +
+          '`connectPeers` includes them, while `majority` and `reachedByMajority` ' +
+          'count only the members.',
         central: {
           'configuration.ts': 'reachedByMajority',
           'raft.ts': 'advanceCommitIndex connectPeers',
@@ -565,7 +586,7 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         sentence:
           "Compaction would discard the entry that lists the members, so a snapshot's " +
           '`placed` field holds the configuration as of its last entry, and ' +
-          'installing the snapshot resets `configurations` to that.',
+          '`configurations` starts over from there when the snapshot is installed.',
         central: { 'raft.ts': 'takeSnapshot install', 'configuration.ts': 'begin' },
         rest: {
           'messages.ts': 'SnapshotPosition InstallSnapshotArgs',
@@ -575,18 +596,28 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         },
       },
       {
-        title: 'Catch up as a learner',
+        title: 'Add a server as a learner',
         chapter: 'Learners',
         sentence:
-          'An empty server that counted toward the quorum could stall commits, so it ' +
-          'first copies the log as a learner, in rounds that end when `noteAnswer` ' +
-          'finds it at `roundEnd`; a round shorter than `electionTimeoutMs` makes it ' +
-          'a member, unless `goOn` has given up first.',
-        central: { 'changes.ts': 'CatchUp advanceCatchUp goOn' },
+          'An empty server that counted toward the quorum could stall commits, so a ' +
+          'new server starts as a `learner`, one of the non-members that the leader ' +
+          'replicates to after `connectPeers`, and joins only in [Catch up as a ' +
+          'learner].',
+        central: { 'changes.ts': 'begin others learner Pending' },
+      },
+      {
+        title: 'Catch up as a learner',
+        chapter: 'Catching up in rounds',
+        sentence:
+          'Clients keep writing, so a learner may never have the very last entry; ' +
+          'instead, `advanceCatchUp` times each round of copying up to `roundEnd`, ' +
+          'and makes the learner a member after one shorter than `electionTimeoutMs`, ' +
+          "while each heartbeat's `goOn` enforces a limit.",
+        central: { 'changes.ts': 'CatchUp noteAnswer advanceCatchUp' },
         rest: {
           'raft.ts': `onAccepted onSnapshotReply sendHeartbeats disconnectedAt
             onAppendReply`,
-          'changes.ts': 'begin others noteAnswer newRound',
+          'changes.ts': 'newRound goOn',
         },
       },
       {
@@ -594,25 +625,24 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         chapter: 'Removing a server',
         sentence:
           'A server that the leader dropped at once would never hear of its removal, ' +
-          'so `trackDeparting` keeps it in `departingServers`, which still get ' +
-          'entries, until it acknowledges the commit or a deadline passes.',
-        central: { 'changes.ts': 'change trackDeparting noteAnswer' },
-        rest: { 'changes.ts': 'others resumeRemoval' },
+          'so `trackDeparting` adds it to `departingServers`, and it gets entries ' +
+          'until it has seen its removal commit or a deadline passes.',
+        central: { 'changes.ts': 'change trackDeparting others noteAnswer' },
+        rest: { 'changes.ts': 'resumeRemoval' },
       },
       {
         title: 'Remove the leader',
         chapter: 'Removing the leader',
         sentence:
-          'A leader that removes itself may be the only server with that entry, and ' +
-          'leaving at once could strand the cluster, so it steps down only when ' +
-          '`noteCommitted` says that the entry has committed, and until then ' +
-          '`mayCampaign` lets it be reelected through [Hold a pre-vote].',
+          'In a cluster of two, a leader that appended its own removal and left would ' +
+          'strand the other server without a quorum, so it steps down only when ' +
+          '`noteCommitted` sees that entry commit, and until then `mayCampaign` ' +
+          'allows it to run again (the check is in [Hold a pre-vote]).',
         central: {
           'changes.ts': 'noteCommitted',
-          'configuration.ts': 'mayCampaign',
-          'raft.ts': 'commitUpTo',
+          'configuration.ts': 'mayCampaign isOurs',
         },
-        rest: { 'raft.ts': 'startPreVote', 'configuration.ts': 'isRemoved' },
+        rest: { 'raft.ts': 'commitUpTo startPreVote', 'configuration.ts': 'isRemoved' },
       },
       {
         title: 'Hold a pre-vote',
@@ -655,9 +685,9 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         chapter: 'Leadership transfer',
         sentence:
           'Shutting a leader down would leave clients waiting for an election ' +
-          'timeout, so it rejects commands from the start of a `handover` until ' +
-          '`endHandover`, and sends `timeoutNow` to a caught-up follower, whose vote ' +
-          'requests get past stickiness with `isHandover`.',
+          'timeout, so the leader rejects commands from the start of a `handover` ' +
+          'until `endHandover`, and sends `timeoutNow` to a caught-up follower, whose ' +
+          'vote requests get past stickiness with `isHandover`.',
         central: { 'changes.ts': 'handOver askForElection', 'raft.ts': 'timeoutNow' },
         rest: {
           'messages.ts': 'TimeoutNowArgs TimeoutNowReply RequestVoteArgs Peer',
