@@ -19,6 +19,22 @@ const PASSING_TEST = `import { test } from 'vitest'
 const FLAKY_TEST = `import { describe, expect, test } from 'vitest'
   let attempts = 0
   describe('a suite', () => test('fails once', () => expect(++attempts).toBe(2)))`
+const FAILS_ONCE = `import { test } from 'vitest'
+  import { defineScenarios, TestRun } from '../../tools/src/harness/index.ts'
+  import { InvariantViolation } from '../../tools/src/simulator/index.ts'
+  const once = (error) => () => {
+    const thrown = error
+    error = null
+    if (thrown) throw thrown
+  }
+  const unsafe = () => new InvariantViolation('Log Matching', 'logs differ')
+  const checked = { found: { verdict: 'unknown' } }
+  test('unsafe', once(unsafe()))
+  test('slow', once(new InvariantViolation('Availability', 'no leader')))
+  test('undecided', once(Object.assign(unsafe(), { checked })))
+  const shutdown = once(unsafe())
+  const scenario = defineScenarios(async (size) => ({ run: new TestRun({ size }), shutdown }))
+  scenario('unsafe after a timeout', 3, once(new Error('no leader')))`
 const PARTLY_SLOW_TESTS = `${PASSING_TEST}
   test('soaks', { tags: 'slow' }, () => {})`
 /** In two pieces, or Vitest would apply the tag to this file. */
@@ -29,6 +45,7 @@ const FILES = {
   'part1/test/operation/processes.test.ts': tagged('slow', PASSING_TEST),
   'part2/test/rules.test.ts': FLAKY_TEST,
   'part2/test/server.test.ts': tagged('real-time', FLAKY_TEST),
+  'part3/test/once.test.ts': tagged('real-time', FAILS_ONCE),
 }
 let checkout: string
 
@@ -80,6 +97,13 @@ test('CI retries only real-time tests, and lists those that needed it', async ()
   expect(output).toContain('Test Files  1 failed | 1 passed (2)')
   expect(output).toMatch(/Start with this failure:.*at part2\/test\/rules\.test\.ts/s)
   expect(output).toMatch(/only on a retry.*server\.test\.ts > a suite > fails once/)
+})
+
+test('a safety violation in any attempt fails the test', async () => {
+  const output = await run(['part3', '--reporter=verbose'], { CI: 'true' })
+  expect(
+    output.match(/[✓×] .*?> [a-z ]+(?= \d)/g)?.map((line) => line.replace(/ .*> /, ' ')),
+  ).toEqual(['× unsafe', '✓ slow', '✓ undecided', '× unsafe after a timeout'])
 })
 
 test('nothing is retried outside CI', async () => {

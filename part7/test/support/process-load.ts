@@ -2,9 +2,14 @@
 import { writeFileSync } from 'node:fs'
 import { checkLinearizability } from 'tools/histories/check'
 import { readHistory } from 'tools/histories/read'
-import { ClientHistory, type Random, randomStreams } from 'tools/simulator'
+import {
+  ClientHistory,
+  InvariantViolation,
+  type Random,
+  randomStreams,
+} from 'tools/simulator'
 import { request } from 'undici'
-import { expect, onTestFinished } from 'vitest'
+import { onTestFinished } from 'vitest'
 import { KeyValueClient, UnknownOutcome } from '../../src/client.ts'
 import type { Operation } from '../../src/kv.ts'
 import { HttpTransport, realClock } from '../../src/operation/transport.ts'
@@ -119,7 +124,11 @@ export async function verifyHistory({ recorder }: Load, file: string): Promise<s
   writeFileSync(file, recorder.text)
   const { history } = await readHistory(file, 'kv')
   const limits = { deadline: performance.now() + CHECK_TIMEOUT_MS, maxSteps: 16_000_000 }
-  return checkLinearizability(history, { model: 'kv', split: true, limits }).verdict
+  const { verdict } = checkLinearizability(history, { model: 'kv', split: true, limits })
+  // Unlike a failed assertion, this is never retried.
+  if (verdict === 'not linearizable')
+    throw new InvariantViolation('Linearizability', `no order explains ${file}`)
+  return verdict
 }
 
 /** Retries after an unknown outcome, so the change must be idempotent. */
@@ -144,5 +153,6 @@ export async function expectReplicasEqual(cluster: ProcessCluster): Promise<void
   await newClient(cluster.addresses).get('all that was there before')
   await cluster.converged()
   const [first, ...others] = await Promise.all(cluster.addresses.map(dumpStore))
-  for (const other of others) expect(other).toBe(first)
+  if (others.some((other) => other !== first))
+    throw new InvariantViolation('Equal States', 'the servers have different data')
 }

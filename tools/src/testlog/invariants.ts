@@ -52,3 +52,20 @@ export function defineInvariant(name: string, subject = name): string | null {
 export function invariantIn(message: string): string {
   return /^(?:InvariantViolation: )?([^:]*):/.exec(message)?.[1] ?? ''
 }
+
+/** Invariants that require progress within a time limit. */
+export const LIVENESS_INVARIANTS = [
+  'Availability',
+  'Catching Up',
+  'Bounded Bytes',
+  'Bounded Work',
+  'Every Request Is Answered',
+  'Comes to an End',
+]
+
+/** Goes by fields, which survive Vitest's copying of an error. */
+export function isSafetyViolation(error: unknown): boolean {
+  const { invariant, checked } = Object(error)
+  const isUndecided = checked?.found.verdict === 'unknown'
+  return Boolean(invariant) && !LIVENESS_INVARIANTS.includes(invariant) && !isUndecided
+}

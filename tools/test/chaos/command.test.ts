@@ -7,6 +7,7 @@ import { execa } from 'execa'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { findGalleryBug, portBugToPart } from '../../src/parts/gallery-bugs.ts'
 import { whyNoNamespaces } from '../../src/processes/unshare.ts'
+import { InvariantViolation } from '../../src/simulator/index.ts'
 
 const ROOT = join(import.meta.dirname, '../../..')
 vi.setConfig({ testTimeout: 240_000 })
@@ -30,6 +31,16 @@ function runChaos(...args: readonly string[]) {
   return startScript('src/chaos/cli.ts', '--no-open', '--json', ...longTimeouts, ...args)
 }
 
+/** Throws first if the history isn't linearizable, so that CI doesn't retry the test. */
+async function runRound(...args: readonly string[]) {
+  const result = await runChaos(...args)
+  for (const line of result.stdout.split('\n').filter(Boolean)) {
+    if (JSON.parse(line).verdict === 'not linearizable')
+      throw new InvariantViolation('Linearizability', `chaos reported ${line}`)
+  }
+  return result
+}
+
 /** The pids of processes whose command line contains `word`. */
 function processesWith(word: string): number[] {
   const pids = readdirSync('/proc').filter((name) => /^\d+$/.test(name))
@@ -46,7 +57,7 @@ function readCommandLine(pid: string): string {
 
 test('a short run over relays is linearizable', async () => {
   const shortRun = ['--minutes', '0.1', '--network', 'relays', '--seed', '901']
-  const { exitCode, stdout, stderr } = await runChaos('part6', ...shortRun)
+  const { exitCode, stdout, stderr } = await runRound('part6', ...shortRun)
   expect(stderr).toBe('')
   const { done, ...round } = JSON.parse(stdout)
   expect(round).toMatchObject({ round: 1, verdict: 'linearizable', problem: null })
@@ -57,7 +68,7 @@ test('a short run over relays is linearizable', async () => {
 test('a short run with membership changes is linearizable', async () => {
   // This seed's schedule both adds and removes servers.
   const shortRun = ['--minutes', '0.2', '--network', 'relays', '--seed', '907']
-  const { exitCode, stdout } = await runChaos('part7', ...shortRun)
+  const { exitCode, stdout } = await runRound('part7', ...shortRun)
   const { servers, ...round } = JSON.parse(stdout)
   expect(round).toMatchObject({ round: 1, verdict: 'linearizable', problem: null })
   expect(Math.max(...servers)).toBeGreaterThan(2)
@@ -87,7 +98,7 @@ describe.skipIf(skipReason !== null)(
   () => {
     test('a short run is linearizable', { tags: 'exhaustive' }, async () => {
       const shortRun = ['--minutes', '0.1', '--network', 'namespaces', '--seed', '902']
-      const { exitCode, stdout } = await runChaos('part6', ...shortRun)
+      const { exitCode, stdout } = await runRound('part6', ...shortRun)
       const { done, ...round } = JSON.parse(stdout)
       expect(round).toMatchObject({ round: 1, verdict: 'linearizable', problem: null })
       expect(done).toBeGreaterThan(0)
