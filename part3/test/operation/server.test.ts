@@ -206,8 +206,9 @@ test('a silent connection is dropped and replaced', { tags: 'slow' }, async () =
 
 test('a stopped server releases its port', async () => {
   const server = newServer(0)
-  const address = await server.listen()
+  const address = await server.listen(await freeAddress())
   await server.stop()
+  await waitUntilReleased(address)
   const port = Number(address.split(':')[1])
   const other = createServer()
   await new Promise<void>((resolve, reject) => {

@@ -474,8 +474,9 @@ test('all reads pending at a follower are answered', { tags: 'slow' }, async () 
 
 test('a stopped server releases its port', async () => {
   const server = newServer(0)
-  const address = await server.listen()
+  const address = await server.listen(await freeAddress())
   await server.stop()
+  await waitUntilReleased(address)
   const port = Number(address.split(':')[1])
   const other = createServer()
   await new Promise<void>((resolve, reject) => {

@@ -4,7 +4,9 @@ import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
+import { execa } from 'execa'
 import { describe, expect, onTestFinished, test } from 'vitest'
+import { ROOT } from '../../src/cli/root.ts'
 import {
   checkPorts,
   checkSavedPorts,
@@ -25,6 +27,16 @@ async function occupy(port: number): Promise<void> {
   onTestFinished(() => void server.close())
   await once(server, 'listening')
 }
+
+test('two workers never get the same port, and a claim keeps no process alive', async () => {
+  // Picked at random, dozens of these would coincide.
+  const ours = await freePorts(500)
+  const script = `import { freePorts } from './tools/src/processes/ports.ts'
+    console.log(JSON.stringify([...await freePorts(1000), ...await freePorts(1000)]))`
+  const args = ['--import', 'tsx', '--input-type=module', '-e', script]
+  const { stdout } = await execa(process.execPath, args, { cwd: ROOT })
+  expect(new Set([...ours, ...JSON.parse(stdout)]).size).toBe(2500)
+})
 
 describe.each(SERVER_PARTS)('%s serve', { timeout: TIMEOUT_MS }, (part) => {
   test.each([
