@@ -1,14 +1,16 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { ROOT } from '../../src/cli/root.ts'
 import { isWritten, stubOutBodies } from '../../src/exercise/bodies.ts'
+import { isGoneFor } from '../../src/exercise/carry-folder.ts'
 import { giveMethod } from '../../src/exercise/give.ts'
 import { makeExercise } from '../../src/exercise/make.ts'
 import { parseSymbol, partsWithExercise, readPlan } from '../../src/exercise/plan.ts'
 import { parseHeadings } from '../../src/markdown/read.ts'
 import { listParts } from '../../src/parts/find.ts'
 import { findDefinitions, findFunctionBodies } from '../../src/source/definitions.ts'
+import { quote } from '../quote.ts'
 import { runHere } from '../run-here.ts'
 import { copySolution, newFolderPath, replaceInFile } from './copy.ts'
 
@@ -177,6 +179,31 @@ describe('the command', () => {
     expect(kept).toBe(`${folder}-before-1`)
     expect(readFileSync(join(`${kept}`, 'src/raft.ts'), 'utf8')).toBe('// mine\n')
     expect(makeExercise({ ...options, force: true }).kept).toBe(`${folder}-before-2`)
+  })
+
+  test('--give replaces a method’s body with ours', () => {
+    const folder = copySolution('part1')
+    replaceInFile(folder, 'src/raft.ts', quote('part1', '/ 2) + 1'), '/ 2)')
+    giveMethod(ROOT, 'part1', folder, 'majority')
+    const read = (base: string) => readFileSync(join(base, 'src/raft.ts'), 'utf8')
+    expect(read(folder)).toBe(read(join(ROOT, 'part1')))
+  })
+
+  test('an import is gone only if the earlier part exports it and the later doesn’t', () => {
+    const root = newFolderPath('root')
+    for (const [path, text] of Object.entries({
+      'part1/src/a.ts': 'export const gone = 1, kept = 1',
+      'part2/src/a.ts': 'export const kept = 1, added = 1',
+      'part1/src/b.ts': 'export const forwarded = 1',
+      'part2/src/b.ts': "export * from './a.ts'",
+    })) {
+      mkdirSync(dirname(join(root, path)), { recursive: true })
+      writeFileSync(join(root, path), text)
+    }
+    const isGone = isGoneFor(root, { from: 'part1', to: 'part2' }, 'src/raft.ts')
+    const names = ['gone', 'kept', 'added', 'mine']
+    expect(names.filter((name) => isGone('./a.ts', name))).toEqual(['gone'])
+    expect(isGone('./b.ts', 'forwarded')).toBe(false)
   })
 
   test('--give fills in one method and backs up the student’s version', {
