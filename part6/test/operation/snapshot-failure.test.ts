@@ -1,7 +1,8 @@
 // @module-tag slow
 // @module-tag real-time
 /** A requested snapshot fails because the disk rejects the write. */
-import { rmSync } from 'node:fs'
+import { mkdirSync } from 'node:fs'
+import { join } from 'node:path'
 import { request } from 'undici'
 import { expect, onTestFinished, test } from 'vitest'
 import { ProcessCluster } from '../support/process-cluster.ts'
@@ -17,14 +18,15 @@ test(
     const url = (path: string) => `http://${cluster.address(0)}${path}`
     const put = await request(url('/kv/x'), { method: 'PUT', body: '1' })
     expect(put.statusCode).toBe(200)
-    rmSync(cluster.dataDir(0), { recursive: true })
+    // A snapshot starts a new log file, under this name.
+    mkdirSync(join(cluster.dataDir(0), 'raft.log.1.new'))
 
     const { statusCode, body } = await request(url('/snapshot'), { method: 'POST' })
     expect(statusCode).toBe(500)
     expect(await body.json()).toEqual({ error: expect.stringContaining('cannot write') })
     const { code, errors } = await cluster.program(0).ended
     expect(code).toBe(1)
-    expect(errors).toMatch(/cannot write .*raft\.log: ENOENT/)
+    expect(errors).toMatch(/cannot write .*raft\.log: EISDIR/)
     expect(errors).not.toContain('    at ')
   },
   TIMEOUT_MS,

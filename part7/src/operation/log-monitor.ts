@@ -37,8 +37,8 @@ export class LogMonitor {
     if (!this.isLogGone()) return null
     return (
       `${this.file} was deleted, moved or replaced, so this server will lose its data ` +
-      'when it stops. Its next snapshot may stop it, so stop writing, and read the ' +
-      'data out now. See "A deleted log" in docs/running.md'
+      'when it stops. It takes no snapshots, but one from the leader can still stop it, ' +
+      'so stop writing, and read the data out now. See "A deleted log" in docs/running.md'
     )
   }
 

@@ -16,6 +16,7 @@ interface SnapshotControlsOptions {
   readonly storage: FileStorage
   readonly logger: Logger
   readonly clock: Clock
+  /** Says if the log is gone, which rules out snapshots, and so backups. */
   readonly whyNoBackup?: () => string | null
   readonly onUnstorable?: (text: string) => void
 }
@@ -44,9 +45,6 @@ export class SnapshotControls {
 
   /** Covers everything applied so far. A snapshot already in progress may not. */
   async open(): Promise<Readable | null> {
-    // A snapshot that fails stops the server, whose memory may hold the only copy.
-    const problem = this.options.whyNoBackup?.()
-    if (problem) throw new HttpError(409, problem)
     const { lastApplied } = this.options.consensus().report()
     for (;;) {
       const lastIndex = await this.take()
@@ -61,14 +59,18 @@ export class SnapshotControls {
     })
   }
 
-  /** Every server has the same state, so stopping would end the cluster for good. */
+  /**
+   * A snapshot that fails stops the server. Without a log, its memory may hold the only
+   * copy of the data, and a state that can't be stored would stop every server for good.
+   */
   private checkState(): string | null {
-    const { service, logger, clock, onUnstorable } = this.options
-    const problem = service.store.whyUnstorable?.() ?? null
+    const { service, logger, clock, whyNoBackup, onUnstorable } = this.options
+    const missingLog = whyNoBackup?.()
+    const problem = missingLog ?? service.store.whyUnstorable?.() ?? null
     if (problem === null) return null
     const text = `skipping a snapshot and keeping the log: ${problem}`
     logger.error(text)
-    onUnstorable?.(text)
+    if (!missingLog) onUnstorable?.(text)
     this.retryAt = clock.now() + RETRY_AFTER_MS
     return problem
   }

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { LogMonitor } from '../../src/operation/log-monitor.ts'
+import { SnapshotControls } from '../../src/operation/snapshot-controls.ts'
 import { FileStorage } from '../../src/storage.ts'
 
 function replace(file: string) {
@@ -42,4 +43,19 @@ test.skipIf(process.platform === 'win32').each<[string, (segment: string) => voi
   damage(`${file}.2`)
   vi.advanceTimersByTime(10_000)
   expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining(file))
+})
+
+test('an automatic snapshot waits until the log is back, and says why', () => {
+  let [now, problem] = [0, 'the log is gone' as string | null]
+  const [error, onUnstorable] = [vi.fn(), vi.fn()]
+  const controls = new SnapshotControls({
+    ...{ service: { store: {} }, logger: { error }, clock: { now: () => now } },
+    ...{ whyNoBackup: () => problem, onUnstorable },
+  } as never)
+  expect(controls.mayStart()).toBe(false)
+  expect(error).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('log is gone'))
+  expect(onUnstorable).not.toHaveBeenCalled()
+  problem = null
+  now += 60_000
+  expect(controls.mayStart()).toBe(true)
 })

@@ -1,7 +1,7 @@
 // @module-tag slow
 // @module-tag real-time
 /** Replicas that share this process. */
-import { readFileSync, rmSync } from 'node:fs'
+import { readFileSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { counter } from '../../../examples/counter.ts'
@@ -226,13 +226,20 @@ test('a lost disk and another machine are turned away, and a new ID replaces the
   await expectError(at(1).submit(1), /has stopped/, NotDone)
 })
 
-test('a deleted log raises a warning, and a backup leaves the state readable', async () => {
+test('a deleted log raises a warning, and snapshots wait until it is back', async () => {
   const warnings = spyOnWarnings()
   const { at, options, http } = await startCounters(1)
-  rmSync(options(0).data, { recursive: true })
-  expect((await fetch(`http://${http(0)}/snapshot`)).status).toBe(409)
+  const { data } = options(0)
+  const snapshot = (method: string) => fetch(`http://${http(0)}/snapshot`, { method })
+  renameSync(data, `${data}-moved`)
+  for (const response of [await snapshot('GET'), await snapshot('POST')]) {
+    expect(response.status).toBe(409)
+    expect(await response.text()).toContain('was deleted')
+  }
   await expect.poll(warnings, POLLING).toEqual([expect.stringContaining('was deleted')])
   expect(await at(0).read(({ count }) => count)).toBe(1)
+  renameSync(`${data}-moved`, data)
+  expect((await snapshot('POST')).status).toBe(200)
 })
 
 test('an edited `apply` raises a warning on every replica, and watchers follow', async () => {
