@@ -5,7 +5,7 @@
 import { decode, encode } from '../replica/encoding.ts'
 import type { AnyMachine } from '../replica/machine.ts'
 import { MachineStore } from '../replica/machine-store.ts'
-import { entriesOf, kindOf, show } from '../replica/plain-data.ts'
+import { entriesOf, findUnstorable, kindOf, show } from '../replica/plain-data.ts'
 import { InvariantViolation } from '../simulator/index.ts'
 import type { Step } from './checker.ts'
 import { withTimers } from './timers.ts'
@@ -25,13 +25,18 @@ export function findReducer(
     const fields = [...entriesOf(state, kind)]
     const returned = new Map(entriesOf(result, kind))
     if (!fields.every(([key]) => returned.has(key))) continue
+    // In a state that contains itself, one extra field makes the other fields differ too.
+    const contained = new Set<object>()
+    findUnstorable(fields, 'state', contained)
+    if (contained.has(state)) return null
+    // The fields come first, so that both sides enter any other cycle at the same place.
     const contentsOf = ignoringOrder()
+    const hasChangedField = fields.some(
+      ([key, value]) => contentsOf(value) !== contentsOf(returned.get(key)),
+    )
     if (contentsOf(state) === contentsOf(result)) continue
-    const isNewState =
-      fields.some(
-        ([key, value]) => contentsOf(value) !== contentsOf(returned.get(key)),
-      ) || worksAsState(machine, outcome.result, steps[i + 1])
-    if (!isNewState) continue
+    if (!hasChangedField && !worksAsState(machine, outcome.result, steps[i + 1]))
+      continue
     return new InvariantViolation(
       'Apply in Place',
       `no command ever changed the state, but for ${show(decode(command))}, \`apply\` ` +

@@ -4,6 +4,7 @@
  */
 import { createHook } from 'node:async_hooks'
 import { discardIfPromise } from '../replica/machine.ts'
+import { intercept } from './traps.ts'
 
 /** How many timers are called that other timers started, since a chain may be endless. */
 const MAX_CHAINED_TIMERS = 20
@@ -37,6 +38,7 @@ export function withTimers<T>(
     },
     promiseResolve: (id) => void pendingPromises.delete(id),
   }).enable()
+  process.on('exit', failOnExit)
   try {
     const result = work()
     const limit = timers.length + MAX_CHAINED_TIMERS
@@ -52,15 +54,34 @@ export function withTimers<T>(
     }
     return result
   } finally {
+    process.off('exit', failOnExit)
     hook.disable()
     for (const timer of timers) timer[Symbol.dispose]()
   }
 }
 
+/** An idle timer may throw or exit, but only because we call it early. Neither counts. */
 function fire(timer: Timer, callback: Callback): void {
+  if (callback === process.exit) return
+  const undo = ['exit', 'kill'].map((name) => intercept(process, name, { apply: halt }))
   try {
     discardIfPromise(callback.apply(timer, timer._timerArgs ?? timer._argv ?? []))
   } catch {
-    // It may throw only because we called it early, as a watchdog does.
+    // Only its effect on the state matters.
+  } finally {
+    for (const restore of undo) restore()
   }
+}
+
+function halt(): never {
+  throw new Error('a simulation cannot exit')
+}
+
+/** An imported `exit` can't be intercepted, and exit code 0 would pass for a success. */
+function failOnExit(): void {
+  process.stderr.write(
+    'Deterministic Apply: `apply` or one of its timers ended the process, so the ' +
+      'simulation is incomplete. Move the exit out of `apply`\n',
+  )
+  process.exitCode = 1
 }

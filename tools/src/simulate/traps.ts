@@ -73,7 +73,7 @@ function trapDateFormats(onCall: (call: string) => void): (() => void)[] {
 }
 
 /** @returns a function that undoes it. */
-function intercept(
+export function intercept(
   owner: object,
   key: string,
   handler: ProxyHandler<() => unknown>,

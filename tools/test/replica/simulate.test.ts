@@ -2,8 +2,10 @@
 import { randomInt } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { execa } from 'execa'
 import { expect, test, vi } from 'vitest'
 import { counter } from '../../../examples/counter.ts'
+import { ROOT } from '../../src/cli/root.ts'
 import { encode } from '../../src/replica/encoding.ts'
 import type { Step } from '../../src/simulate/checker.ts'
 import { simulate } from '../../src/simulate/index.ts'
@@ -167,6 +169,33 @@ test('timers may notify, throw and repeat, and none outlives the run', async () 
   expect(notify.mock.calls.length).toBe(0)
 })
 
+test('a timer that would exit never makes a failing run pass', {
+  tags: 'slow',
+}, async () => {
+  const runWith = (callback: string, limit: number) => {
+    const script = `import { exit } from 'node:process'
+      import { simulate } from './tools/src/simulate/index.ts'
+      const apply = (state) => void setTimeout(${callback}, 60_000, state.n++ * 0)
+      await simulate({ name: 'test', initial: { n: 0 }, apply }, {
+        command: () => 1, invariant: ({ n }) => n < ${limit}, seeds: 1,
+        outDir: ${JSON.stringify(tempDir())},
+      }).then(() => console.log('passed'), (error) => console.log(error.message))`
+    const args = ['--import', 'tsx', '--input-type=module', '-e', script]
+    return execa(process.execPath, args, { cwd: ROOT, reject: false })
+  }
+  expect(
+    await Promise.all([
+      runWith('() => process.exit(0)', 3),
+      runWith('process.exit', Infinity),
+      runWith('() => exit(0)', 3),
+    ]),
+  ).toMatchObject([
+    { stdout: expect.stringMatching(/^Your Invariant/) },
+    { stdout: 'passed', exitCode: 0 },
+    { stderr: expect.stringContaining('ended the process'), exitCode: 1 },
+  ])
+})
+
 test('tells a reducer from a machine that only reorders its state', () => {
   const isReducer = <S extends object>(initial: S, apply: (state: S) => unknown) => {
     const [before, result] = [initial, apply(initial)].map((each) => encode(each, ''))
@@ -176,7 +205,15 @@ test('tells a reducer from a machine that only reorders its state', () => {
   const items = [2, 3, 1]
   const ring = items.map((id) => ({ id, next: {} }))
   for (const [i, node] of ring.entries()) node.next = ring.at(i - 1) ?? {}
+  const tree = { children: [] as object[] }
+  tree.children.push({ parent: tree })
   expect([
+    isReducer(tree, (s) => ({ ...structuredClone(s), extra: 1 })),
+    isReducer(tree, (s) => Object.assign(structuredClone(s), { extra: 1 })),
+    isReducer({ ring }, (s) => {
+      const copy = structuredClone(s)
+      return { last: copy.ring.at(-1), ...copy }
+    }),
     isReducer(items, (s) => s.toSorted()),
     isReducer(ring, (s) => s.toReversed()),
     isReducer(new Set(items), (s) => new Set([...s].sort())),
@@ -185,6 +222,7 @@ test('tells a reducer from a machine that only reorders its state', () => {
   ]).not.toContain(true)
   expect([
     isReducer(items, (s) => [...s, 1].sort()),
+    isReducer({ ring, n: 0 }, (s) => ({ ...s, n: 1 })),
     isReducer([1, 1, 2], (s) => s.with(0, 2)),
     isReducer({ todo: items, done: [0] }, (s) => ({ todo: s.done, done: s.todo })),
   ]).not.toContain(false)
