@@ -45,6 +45,8 @@ export interface RaftFacts<Id> {
   readonly isTermInferred?: boolean
   /** The indexes of `entries` were guessed, so they cannot prove a violation. */
   readonly isIndexInferred?: boolean
+  /** The commit index is the one loaded at startup, and the log never updates it. */
+  readonly isCommitAtStart?: boolean
   /** The fields were guessed from free text: they are drawn, but never checked. */
   readonly isProse?: boolean
   /** The line says that this server leads the event's term. */

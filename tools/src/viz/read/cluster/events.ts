@@ -61,6 +61,7 @@ export class EventConverter {
       isProse: record.isProse,
       isTermInferred: record.isTermInferred,
       isIndexInferred: record.isIndexInferred,
+      isCommitAtStart: record.isCommitAtStart,
       isTimeCoarse: record.timeResolutionMs === 1000 || undefined,
       loggedTime: line.time,
     }

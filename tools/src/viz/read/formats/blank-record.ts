@@ -33,6 +33,7 @@ export function blankRecord(): AllFields<LogRecord> {
     isStartup: undefined,
     isTermInferred: undefined,
     isIndexInferred: undefined,
+    isCommitAtStart: undefined,
     isProse: undefined,
     knownLeader: undefined,
     voteFrom: undefined,
