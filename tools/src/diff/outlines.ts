@@ -230,9 +230,10 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Retry only when it is safe',
         chapter: 'Client retries',
         sentence:
-          'Retrying a write whose outcome is unknown could execute it twice, so ' +
-          '`mayRepeat` lets the loop in [Find the leader] resend only two things: a ' +
-          'read, or an operation that was not done, unless its rejection `isFinal`.',
+          'Retrying a write whose outcome is unknown could execute it twice, so after ' +
+          'an unknown outcome, `mayRepeat` lets the loop in [Find the leader] resend ' +
+          'only a read; anything that was not done may be resent, unless its ' +
+          'rejection `isFinal`.',
         central: { 'client.ts': 'Reply mayRepeat failureFor' },
         rest: { 'client.ts': 'execute', 'kv.ts': 'isRead' },
       },
@@ -252,11 +253,10 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         chapter: 'Finding the leader',
         sentence:
           'A frozen server would hold a client until its deadline, so after ' +
-          '`HEDGE_AFTER_MS` of silence, `next` leaves a read `open` and lets the ' +
-          'client try another server, and then returns whichever reply has `arrived` ' +
-          'first.',
-        central: { 'hedger.ts': 'next send', 'client.ts': 'prefer' },
-        rest: { 'hedger.ts': 'signal HEDGE_AFTER_MS' },
+          '`HEDGE_AFTER_MS` of silence, a read stays `open` while the client tries ' +
+          'another server, and a result from either one counts once it has `arrived`.',
+        central: { 'hedger.ts': 'next send isDue' },
+        rest: { 'hedger.ts': 'signal HEDGE_AFTER_MS', 'client.ts': 'prefer' },
       },
       {
         title: 'Send reads through the log',
@@ -287,9 +287,9 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         chapter: 'Sessions',
         sentence:
           'A retry is a new log entry and would execute again, so every attempt at a ' +
-          'write carries the same client ID and `serial`, and a server that finds a ' +
-          '`cached` response for them returns it, until [Discard acknowledged ' +
-          'responses] drops it.',
+          'write carries the same client ID and `serial`, and servers answer a repeat ' +
+          'with the `cached` response, which they keep until [Discard acknowledged ' +
+          'responses].',
         central: {
           'sessions.ts': 'executeOnce executeEntry',
           'client.ts': 'executeOnce',
@@ -300,15 +300,15 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Discard acknowledged responses',
         chapter: 'The session table',
         sentence:
-          'Cached `answers` would pile up forever, so each write says up to which ' +
-          'sequence number its client has `acknowledged` them, and servers drop ' +
-          'those; a client stays within a `WINDOW` of that number, so servers also ' +
-          'drop anything older than that.',
+          'Cached responses would pile up forever, so each write carries ' +
+          '`acknowledged`, the sequence number up to which its client has every ' +
+          'response, and servers drop those; in case a client never acknowledges, ' +
+          'they also keep only the last `window` of them.',
         central: {
-          'sessions.ts': 'Session acknowledge',
-          'client-session.ts': 'acknowledged freeSlots',
+          'sessions.ts': 'acknowledge executeOnce',
+          'client-session.ts': 'acknowledged',
         },
-        rest: { 'client-session.ts': 'number begin' },
+        rest: { 'client-session.ts': 'open number freeSlots', 'sessions.ts': 'Session' },
       },
       {
         title: 'Expire sessions',
@@ -327,8 +327,8 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         sentence:
           "A new leader doesn't know which earlier entries are committed, so its " +
           'reads could miss a write; it finds out by committing an entry with a null ' +
-          'command, whose index `Reads` keeps as `firstIndex`, the lowest read index ' +
-          'that [Serve reads with ReadIndex] gives out.',
+          '`command`, and has `Reads` remember that entry as `firstIndex`, which ' +
+          'every read in [Serve reads with ReadIndex] must wait for.',
         central: {
           'raft.ts': 'becomeLeader',
           'reads.ts': 'constructor',
@@ -371,8 +371,8 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         sentence:
           'Without a lease, every read waits for a round of heartbeats; while ' +
           '`isLeased`, the leader skips the round, because followers ignore ' +
-          'candidates for `leaseLimitMs` ([Ignore candidates during a lease]), and ' +
-          '`leaseMs` is shorter still, to allow for clock drift.',
+          'candidates for at least `leaseLimitMs` ([Ignore candidates during a ' +
+          'lease]), which `leaseMs` shortens to allow for clock drift.',
         central: { 'reads.ts': 'isLeased constructor add' },
         rest: {
           'raft.ts': `LEASE_PROMISE_MS lease leaseLimitMs constructor becomeLeader
@@ -416,9 +416,9 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         chapter: 'InstallSnapshot',
         sentence:
           'A follower that needs discarded entries could never catch up, so ' +
-          '`sendSnapshot` sends it the latest snapshot (from [Take a snapshot in the ' +
-          'background]) in chunks, each starting at the offset that it has ' +
-          '`received`, until `endSending` closes the transfer.',
+          '`sendSnapshot` sends the latest snapshot (from [Take a snapshot in the ' +
+          "background]) in chunks, each starting where the follower's `received` " +
+          'says, until `endSending` closes the transfer.',
         central: { 'raft.ts': 'sendMore sendSnapshot onSnapshotReply' },
         rest: {
           'messages.ts': 'InstallSnapshotArgs InstallSnapshotReply Peer',
@@ -472,10 +472,11 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Take a snapshot in the background',
         chapter: 'Snapshots in the background',
         sentence:
-          'Writing a large state in one go would stop heartbeats, so a timer calls ' +
-          '`takeMore` for one chunk at a time of the state frozen in [Freeze and ' +
-          'restore the state]; `startLog` can come first here because the old log ' +
-          'file stays until a durable snapshot covers it.',
+          "Writing a large state in one go would stop heartbeats, so it's frozen " +
+          '([Freeze and restore the state]) and a timer calls `takeMore` for each ' +
+          'chunk; unlike in [Install a snapshot], `startLog` may run before the ' +
+          'snapshot is durable, because the old log file has every entry up to the ' +
+          'new one.',
         central: {
           'raft.ts': 'takeSnapshot continueSnapshotSoon',
           'snapshots.ts': 'takeMore',
@@ -519,8 +520,8 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         chapter: 'Crash safety',
         sentence:
           'A restarted server can no longer replay its log from entry 1, so `recover` ' +
-          'loads the latest snapshot into the state machine, and `noteSnapshot` ' +
-          'resumes committing and applying from its last entry.',
+          'loads the latest snapshot into the state machine, and `noteSnapshot` marks ' +
+          'everything that it covers as committed and applied.',
         central: { 'raft.ts': 'constructor noteSnapshot', 'snapshots.ts': 'recover' },
       },
     ],
@@ -538,9 +539,10 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         chapter: 'One server at a time',
         sentence:
           'Two member lists (configurations) that differ by two servers can have ' +
-          'disjoint quorums and elect two leaders, so each `changeTo` adds or removes ' +
-          'a single server, and waits for `commitIndex` to cover both the previous ' +
-          "change and the leader's no-op, at `firstIndex`.",
+          'disjoint quorums and elect two leaders, so the list `after` a change ' +
+          'differs by one server, and `immediateOutcome` rejects a change until ' +
+          "`commitIndex` covers both the previous one and the leader's no-op, at " +
+          '`firstIndex`.',
         central: { 'changes.ts': 'change immediateOutcome', 'raft.ts': 'changeTo' },
         rest: {
           'messages.ts': 'Member Configuration Outcome OnOutcome',
@@ -552,10 +554,10 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Keep configurations in the log',
         chapter: 'When a configuration takes effect',
         sentence:
-          'If a configuration took effect only on commit, servers that had missed two ' +
-          'commits could elect a second leader, so a server uses the `latest` of the ' +
-          '`configurations` in its log at once, and falls back to the one before if ' +
-          'that entry is overwritten.',
+          "If a configuration took effect only on commit, servers that hadn't heard " +
+          'of the commits could fall two changes behind and elect a second leader, so ' +
+          'a server uses the `latest` of the `configurations` in its log at once, and ' +
+          'falls back if that entry is overwritten.',
         central: { 'configuration.ts': 'replaceFrom latest', 'raft.ts': 'replaceFrom' },
         rest: {
           'messages.ts': 'LogEntry PlacedConfiguration',
@@ -600,24 +602,23 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         chapter: 'Learners',
         sentence:
           'An empty server that counted toward the quorum could stall commits, so a ' +
-          'new server starts as a `learner`, one of the non-members that the leader ' +
-          'replicates to after `connectPeers`, and joins only in [Catch up as a ' +
-          'learner].',
+          'new server starts as a `learner`: `connectPeers` makes the leader ' +
+          "replicate to it, but it isn't a member until [Catch up as a learner].",
         central: { 'changes.ts': 'begin others learner Pending' },
       },
       {
         title: 'Catch up as a learner',
         chapter: 'Catching up in rounds',
         sentence:
-          'Clients keep writing, so a learner may never have the very last entry; ' +
-          'instead, `advanceCatchUp` times each round of copying up to `roundEnd`, ' +
-          'and makes the learner a member after one shorter than `electionTimeoutMs`, ' +
-          "while each heartbeat's `goOn` enforces a limit.",
-        central: { 'changes.ts': 'CatchUp noteAnswer advanceCatchUp' },
+          'Clients keep writing, so a learner may never have the very last entry; it ' +
+          'copies the log in rounds, each up to the `roundEnd` set when it began, and ' +
+          'a `noteAnswer` that ends a round within `electionTimeoutMs` makes it a ' +
+          'member, unless `goOn` has given up on it.',
+        central: { 'changes.ts': 'CatchUp advanceCatchUp noteAnswer goOn' },
         rest: {
           'raft.ts': `onAccepted onSnapshotReply sendHeartbeats disconnectedAt
             onAppendReply`,
-          'changes.ts': 'newRound goOn',
+          'changes.ts': 'newRound',
         },
       },
       {
@@ -635,14 +636,16 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         chapter: 'Removing the leader',
         sentence:
           'In a cluster of two, a leader that appended its own removal and left would ' +
-          'strand the other server without a quorum, so it steps down only when ' +
-          '`noteCommitted` sees that entry commit, and until then `mayCampaign` ' +
-          'allows it to run again (the check is in [Hold a pre-vote]).',
+          'strand the other server without a quorum, so until `noteCommitted` sees ' +
+          'that entry commit, the leader stays, and `mayCampaign` even allows its ' +
+          'reelection in [Hold a pre-vote] (`isOurs` only guards against mixing up ' +
+          'two clusters).',
         central: {
           'changes.ts': 'noteCommitted',
-          'configuration.ts': 'mayCampaign isOurs',
+          'configuration.ts': 'mayCampaign',
+          'raft.ts': 'commitUpTo',
         },
-        rest: { 'raft.ts': 'commitUpTo startPreVote', 'configuration.ts': 'isRemoved' },
+        rest: { 'raft.ts': 'startPreVote', 'configuration.ts': 'isRemoved isOurs' },
       },
       {
         title: 'Hold a pre-vote',
@@ -685,9 +688,9 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         chapter: 'Leadership transfer',
         sentence:
           'Shutting a leader down would leave clients waiting for an election ' +
-          'timeout, so the leader rejects commands from the start of a `handover` ' +
-          'until `endHandover`, and sends `timeoutNow` to a caught-up follower, whose ' +
-          'vote requests get past stickiness with `isHandover`.',
+          'timeout, so `timeoutNow` makes a caught-up follower campaign at once, and ' +
+          '`isHandover` gets it past stickiness; to let it catch up, the leader ' +
+          'rejects commands from the start of the `handover` until `endHandover`.',
         central: { 'changes.ts': 'handOver askForElection', 'raft.ts': 'timeoutNow' },
         rest: {
           'messages.ts': 'TimeoutNowArgs TimeoutNowReply RequestVoteArgs Peer',
