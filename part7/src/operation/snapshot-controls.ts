@@ -68,7 +68,7 @@ export class SnapshotControls {
     const missingLog = whyNoBackup?.()
     const problem = missingLog ?? service.store.whyUnstorable?.() ?? null
     if (problem === null) return null
-    const text = `skipping a snapshot and keeping the log: ${problem}`
+    const text = `skipping a snapshot${missingLog ? '' : ' and keeping the log'}: ${problem}`
     logger.error(text)
     if (!missingLog) onUnstorable?.(text)
     this.retryAt = clock.now() + RETRY_AFTER_MS

@@ -53,7 +53,7 @@ test('an automatic snapshot waits until the log is back, and says why', () => {
     ...{ whyNoBackup: () => problem, onUnstorable },
   } as never)
   expect(controls.mayStart()).toBe(false)
-  expect(error).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('log is gone'))
+  expect(error).toHaveBeenCalledExactlyOnceWith('skipping a snapshot: the log is gone')
   expect(onUnstorable).not.toHaveBeenCalled()
   problem = null
   now += 60_000

@@ -93,11 +93,8 @@ function markPair(
     const html = runs
       .map(({ kind, tokens }) => {
         const code = escapeCode(tokens.join(''))
-        return kind === ''
-          ? code
-          : kind === line.kind
-            ? `<${kind}>${code}</${kind}>`
-            : ''
+        if (kind === '') return code
+        return kind === line.kind ? `<${kind}>${code}</${kind}>` : ''
       })
       .join('')
       .replace(/<\/(ins|del)> <\1>/g, ' ')

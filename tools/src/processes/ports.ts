@@ -16,8 +16,8 @@ const claimed: number[] = []
 
 /**
  * Finds free ports below the ephemeral range. The OS could hand an ephemeral port to an
- * outgoing connection before the server listens on it. No thread or process gets a port
- * that another call returned, since its server may only be down for a restart.
+ * outgoing connection before the server listens on it. While this thread lives, no other
+ * call in any process returns these ports, since a server may be down only for a restart.
  */
 export async function freePorts(
   count: number,
