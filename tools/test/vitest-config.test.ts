@@ -46,6 +46,10 @@ const FILES = {
   'part2/test/rules.test.ts': FLAKY_TEST,
   'part2/test/server.test.ts': tagged('real-time', FLAKY_TEST),
   'part3/test/once.test.ts': tagged('real-time', FAILS_ONCE),
+  'exercises/part1/test/own.test.ts': `import { test } from 'vitest'
+    const scenario = test
+    scenario('plain', () => {})
+    for (const n of [3, 5]) scenario(\`\${n} servers\`, () => {})`,
 }
 let checkout: string
 
@@ -104,6 +108,24 @@ test('a safety violation in any attempt fails the test', async () => {
   expect(
     output.match(/[✓×] .*?> [a-z ]+(?= \d)/g)?.map((line) => line.replace(/ .*> /, ' ')),
   ).toEqual(['× unsafe', '✓ slow', '✓ undecided', '× unsafe after a timeout'])
+})
+
+test('only the editor extension lists exercises and their scenarios', async () => {
+  const script = `import { createVitest } from 'vitest/node'
+    const vitest = await createVitest('test', { watch: false, reporters: [{}] })
+    const files = await vitest.globTestSpecifications(['exercises/part1/test/own'])
+    const print = (modules) => {
+      for (const module of modules)
+        console.log(Array.from(module.children.allTests(), ({ name }) => name).join())
+    }
+    print(await vitest.experimental_parseSpecifications(files))
+    if (files.length > 0) print((await vitest.runTestSpecifications(files)).testModules)
+    await vitest.close()`
+  writeFileSync(join(checkout, 'list.js'), script)
+  const list = async (VITEST_VSCODE: string) =>
+    (await execa('node', ['list.js'], { cwd: checkout, env: { VITEST_VSCODE } })).stdout
+  expect(await list('true')).toBe('plain,%s servers\nplain,3 servers,5 servers')
+  expect(await list('')).toBe('')
 })
 
 test('nothing is retried outside CI', async () => {

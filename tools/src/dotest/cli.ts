@@ -13,20 +13,29 @@ import { CancelledError, LoadError, PartTests } from './tests.ts'
 process.exitCode = await runMain(main)
 
 async function main(): Promise<number> {
-  const options = parseDotestOptions(process.argv, listParts(ROOT))
+  let options = parseDotestOptions(process.argv, listParts(ROOT))
   redirectTempDir('raft-dotest-')
   const tests = await openTests(options)
+  const run = (show: (url: string) => Promise<void>) =>
+    reportLoadErrors(options.part, async () => {
+      // Only once, so that --watch stays with its test when an edit moves it.
+      if (options.cursor) {
+        const { resolveCursor } = await import('./editor/cursor.ts')
+        options = await resolveCursor(options, options.cursor, tests)
+      }
+      return await new DotestSession(ROOT, options, tests, show).run()
+    })
   try {
     const open = async (url: string) => {
       if (options.open) await openPage(url)
     }
-    if (!options.watch) return await runSession(options, tests, open)
+    if (!options.watch) return await run(open)
     // Loaded lazily: the web server takes longer to load than most tests take to run.
     const { rerunOnSave } = await import('./watch.ts')
     return await rerunOnSave({
       root: ROOT,
       part: options.part,
-      run: (show) => runSession(options, tests, show),
+      run,
       open,
       onSave: (paths) => tests.invalidate(paths),
     })
@@ -41,17 +50,16 @@ async function openTests({ part, inspect }: DotestOptions): Promise<PartTests> {
   return await openForDebugging(ROOT, part, inspect)
 }
 
-async function runSession(
-  options: DotestOptions,
-  tests: PartTests,
-  showTimeline: (url: string) => Promise<void>,
+async function reportLoadErrors(
+  part: string,
+  run: () => Promise<number>,
 ): Promise<number> {
   try {
-    return await new DotestSession(ROOT, options, tests, showTimeline).run()
+    return await run()
   } catch (error) {
     if (error instanceof CancelledError) return 1
     if (!(error instanceof LoadError)) throw error
-    printLine(`The tests of ${options.part} cannot be loaded:`)
+    printLine(`The tests of ${part} cannot be loaded:`)
     // Every test file that imports a broken module reports the same error.
     const causes = new Map(error.errors.map((cause) => [cause.message, cause]))
     for (const cause of causes.values()) printTestError(ROOT, cause)

@@ -4,6 +4,7 @@ import type { ViteUserConfig } from 'vitest/config'
 import { relativePath } from '../cli/platform.ts'
 import { ROOT } from '../cli/root.ts'
 import { movedTestSupport } from '../parts/moved-test-support.ts'
+import { listScenarios } from './editor/list-scenarios.ts'
 import { guardPlugin } from './guard-plugin.ts'
 import { skipsSlowTests } from './quick-run.ts'
 import { preparePart } from './tests.ts'
@@ -15,7 +16,7 @@ export function partConfig(folder: string): ViteUserConfig {
   const { config: _, setupFiles, ...options } = preparePart(ROOT, path)
   if (process.env.RAFT_TESTS === 'quick') process.env.RAFT_SEEDS ||= '2'
   return {
-    plugins: [guardPlugin(folder, name), movedTestSupport()],
+    plugins: [guardPlugin(folder, name), movedTestSupport(), listScenarios()],
     test: {
       ...options,
       name,

@@ -18,6 +18,7 @@ import { prepareCopy } from '../parts/prepare.ts'
 import { resolveExercise, resolveMarkedPart } from './exercise.ts'
 import { type Grade, type GradeOptions, grade } from './grade.ts'
 import { printNextSteps } from './next-steps.ts'
+import { rememberFailure } from './remember.ts'
 import { formatJUnit, printCounterexample, printGrade, printSteps } from './report.ts'
 import { explainScoreDrop } from './score-drop.ts'
 import { SubmissionRunner } from './submission-runner.ts'
@@ -123,6 +124,7 @@ async function gradeOnce(
     outDir,
     counterexampleSeeds: options.watch ? WATCH_SEEDS : COUNTEREXAMPLE_SEEDS,
     onMutedOutput: () => printError(MUTED_CONSOLE_NOTE),
+    onResult: (failure) => rememberFailure(name, failure),
     ...(runner && { runner }),
   }
   let repeatHint = () => {}

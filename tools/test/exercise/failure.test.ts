@@ -1,10 +1,13 @@
 /** How the grader explains test errors and invariant violations. */
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join, relative } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { ROOT } from '../../src/cli/root.ts'
 import { readPlan, type Stage } from '../../src/exercise/plan.ts'
 import { explainTestFailure, explainViolation } from '../../src/grade/failure.ts'
 import type { FailingSeed } from '../../src/grade/protocol.ts'
 import { formatJUnit } from '../../src/grade/report.ts'
+import { createExercise } from './copy.ts'
 
 const context = {
   root: ROOT,
@@ -26,6 +29,23 @@ describe('a failure report', () => {
     const found = { seed: 17, schedule: { servers: 1 }, violation } as FailingSeed
     const { why } = await explainViolation(found, null, context)
     expect(why).toBe('nobody leads (explorer seed 17, 1-server cluster, at 800 ms)')
+  })
+
+  test('points at the learner’s copy of a test, unless it differs', async () => {
+    const folder = createExercise('part1')
+    const [exercise, file] = [relative(ROOT, folder), 'test/rules.test.ts']
+    const stacks = [{ file: join(ROOT, 'part1', file), line: 9, column: 3, method: '' }]
+    const error = { message: 'no', stacks }
+    const text = readFileSync(join(folder, file), 'utf8')
+    for (const [copy, shown] of [
+      [text.replaceAll('\n', '\r\n'), exercise],
+      [`\n${text}`, 'part1'],
+    ] as const) {
+      writeFileSync(join(folder, file), copy)
+      const own = { ...context, exercise, folder }
+      const { details } = await explainTestFailure(failedTest(error), null, own)
+      expect(details).toContain(`at ${shown}/${file}:9:3`)
+    }
   })
 
   const diffOf = (...lines: string[]) =>

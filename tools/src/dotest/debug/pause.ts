@@ -1,7 +1,7 @@
 /** A setup file for the test process: waits for a debugger, and pauses before the test. */
 import { writeSync } from 'node:fs'
-import { close, open, waitForDebugger } from 'node:inspector'
-import { afterAll, beforeAll, inject } from 'vitest'
+import { close, open, url, waitForDebugger } from 'node:inspector'
+import { beforeAll, inject } from 'vitest'
 import type { InspectorAddress } from './address.ts'
 
 declare module 'vitest' {
@@ -18,6 +18,8 @@ const HOW_TO_ATTACH = `Waiting for a debugger; Ctrl-C cancels. See docs/debuggin
 // Hooks don't run while tests are only being listed. By the time this one runs, the test
 // file's imports are loaded, so a debugger finds raft.ts and its source map right away.
 beforeAll(() => {
+  // VS Code attaches to the processes that it starts, and has set its breakpoints.
+  if (url()) return undefined
   const { host, port } = inject('inspectorAddress')
   open(port, host)
   // Synchronous, because waiting blocks the event loop.
@@ -26,6 +28,5 @@ beforeAll(() => {
   // The test hasn't started yet. Set your breakpoints in src/raft.ts, then resume.
   // biome-ignore lint/suspicious/noDebugger: this is the pause that --inspect-brk promises
   debugger
+  return () => close()
 })
-
-afterAll(() => close())

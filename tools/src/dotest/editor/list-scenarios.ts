@@ -1,0 +1,34 @@
+import type { Plugin } from 'vite'
+
+/** The functions that Vitest takes for tests when it reads a file without running it. */
+const ALREADY_LISTED = /^(it|describe|suite)$|^test|Test$/
+
+export function isVitestExtension(): boolean {
+  return Boolean(process.env.VITEST_VSCODE)
+}
+
+/**
+ * Lets Vitest's editor extension list the scenarios. In front of each, on the same line,
+ * this puts a call of `test` with the same name, which the extension sees but never runs.
+ */
+export function listScenarios(): Plugin | false {
+  if (!isVitestExtension()) return false
+  return {
+    name: 'list-scenarios',
+    enforce: 'pre',
+    async transform(text, id) {
+      if (!id.endsWith('.test.ts')) return null
+      const { callsIn, outline } = await import('./outline.ts')
+      const calls = callsIn(outline(text)).filter(({ isTest }) => isTest)
+      let code = text
+      for (const { callee, name, offset } of calls.toReversed()) {
+        if (ALREADY_LISTED.test(callee)) continue
+        // With `each`, the extension runs every test whose name fits the pattern.
+        const test = name.length > 1 ? 'test.each([])' : 'test'
+        const decoy = `Boolean(() => ${test}(${JSON.stringify(name.join('%s'))})) && `
+        code = code.slice(0, offset) + decoy + code.slice(offset)
+      }
+      return { code, map: null }
+    },
+  }
+}
