@@ -7,8 +7,10 @@ import { fileURLToPath } from 'node:url'
 import { execa } from 'execa'
 import { expect, test } from 'vitest'
 import { ROOT } from '../../src/cli/root.ts'
+import { readLastRun } from '../../src/dotest/editor/last-run.ts'
 import type { GradeFailure } from '../../src/grade/failure.ts'
 import { grade } from '../../src/grade/grade.ts'
+import { rememberFailure } from '../../src/grade/remember.ts'
 import { listFilesRecursively } from '../../src/parts/files.ts'
 import { quote } from '../quote.ts'
 import { createExercise, replaceInFile, SLOW } from './copy.ts'
@@ -20,7 +22,15 @@ async function failureOf(
   const name = relative(ROOT, folder)
   const seeds = { seeds: 300, scenarioSeeds: 1, counterexampleSeeds }
   const outDir = join(folder, 'grade out')
-  const { failure } = await grade({ root: ROOT, name, folder, outDir, ...seeds })
+  const { failure } = await grade({
+    root: ROOT,
+    name,
+    folder,
+    outDir,
+    ...seeds,
+    onResult: (result) => rememberFailure(name, result),
+  })
+  expect(failure).not.toHaveProperty('copy')
   return failure as GradeFailure
 }
 
@@ -66,9 +76,10 @@ function keepOldVotes(folder: string): void {
 test('a failed test and its counterexample replay in the exercise', SLOW, async () => {
   const folder = createExercise('part1')
   keepOldVotes(folder)
-  const { timeline, run } = await failureOf(folder, 300)
+  const { timeline, run, test, seed } = await failureOf(folder, 300)
   expect(run?.timeline).not.toBe(timeline)
   const name = relative(ROOT, folder)
+  expect(readLastRun(name)).toMatchObject({ test, seed })
   expect(await expectReplays(folder, 'failure')).toContain(`./dotest.sh ${name} '`)
   await expectReplays(folder, 'run')
 })
@@ -80,6 +91,8 @@ test('they also replay while later methods are stubs', {
   const folder = createExercise('part1', 3)
   keepOldVotes(folder)
   const { command } = await failureOf(folder, 300)
+  const name = relative(ROOT, folder)
+  expect(readLastRun(name)).toEqual({ command, copy: `${name}/.graded/failure/part1` })
   expect(await expectReplays(folder, 'failure')).toBe(command)
   await expectReplays(folder, 'run')
 })

@@ -113,7 +113,7 @@ function otherCommandError(
       `${unbroken(command)}\n` +
       'To debug it, set your breakpoint in this file, and press F5 there:\n' +
       `${unbroken(`${copy}/${file}`)}\n` +
-      'Make the fix in your own file, because the next grade replaces the copy.',
+      'Make the fix in your own file, and grade again to update the copy.',
   )
 }
 
