@@ -91,7 +91,7 @@ async function listTests(log: string, options: CompareOptions): Promise<string[]
 
 async function loadTimeline({ file }: TimelinePage): Promise<Timeline> {
   const html = await readFile(file, 'utf8')
-  const [, data = ''] = /<!--([^-]*)-->/.exec(html) ?? []
+  const [, data = ''] = /id="packed" hidden><!--([^-]*)-->/.exec(html) ?? []
   return new Timeline(await decodeTimeline(inflateBase64(data)))
 }
 
