@@ -138,6 +138,9 @@ describe.runIf(process.platform === 'linux')('in an 80×24 terminal', () => {
     expect(await page.text()).toMatch(/<title>[^<]*counterexample/)
     terminal.type(CTRL_C)
     expect((await terminal.exit()).exitCode).toBe(130)
+    const repeat = start('./dotest.sh exercises/part1/src/raft.ts:1 --no-open')
+    expect((await repeat.exit()).exitCode).toBe(1)
+    expect(repeat.scrollback()).toContain('Repeating the last test of exercises/part1')
   })
 
   test('an error ends watch mode', async () => {
