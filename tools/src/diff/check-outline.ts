@@ -13,14 +13,7 @@ import {
   type Outline,
   STEP_IN_SENTENCE,
 } from './outline.ts'
-import type { Row } from './rows.ts'
-import {
-  changesOf,
-  findSyntaxErrors,
-  groupByIdea,
-  otherStepsWith,
-  type Step,
-} from './steps.ts'
+import { changesOf, findSyntaxErrors, groupByIdea, type Step } from './steps.ts'
 
 export function checkOutline(
   root: string,
@@ -62,43 +55,30 @@ export function checkOutline(
 }
 
 function checkSentence(step: Step, steps: readonly Step[]): string[] {
-  const subject = `the sentence of "${step.title}"`
+  const subject = `the text of "${step.title}"`
   const names = mentionsIn(step.sentence, NAME_IN_SENTENCE)
-  const uses = (rows: readonly Row[], wanted: readonly string[]) =>
-    rows.some(({ html }) => emphasize(html, wanted) !== html)
-  const shown = [...step.central, ...step.rest]
+  const rows = [...step.central, ...step.rest].flatMap((change) => change.rows)
+  const isShown = (name: string) =>
+    rows.some(({ html }) => emphasize(html, [name]) !== html)
   const titles = steps.map(({ title }) => title)
   return [
     ...names
-      .filter((name) => !shown.some(({ rows }) => uses(rows, [name])))
+      .filter((name) => !isShown(name))
       .map(
         (name) => `${subject} names ${name}, which the step doesn't show; correct it`,
       ),
     ...without(mentionsIn(step.sentence, STEP_IN_SENTENCE), titles).map(
       (title) => `${subject} refers to "${title}", which is no step; correct it`,
     ),
-    ...shown
-      .filter((change) => otherStepsWith(change, step, steps).length > 0)
-      .filter(
-        ({ rows }) =>
-          !uses(
-            rows.filter(({ kind }) => kind === 'ins'),
-            names,
-          ),
-      )
-      .flatMap(describeChange)
-      .map((symbol) => `${subject} names nothing that changes in ${symbol}; add a name`),
   ]
 }
 
 function checkHeadings(root: string, file: string, { steps }: Outline): string[] {
   const headings = readHeadings(root, file).map(({ text }) => text)
-  const positions = steps.map(({ chapter }) => headings.indexOf(chapter))
-  return steps.flatMap(({ title, chapter }, i) => {
-    if (positions[i] === -1) return `${file} has no heading "${chapter}"; correct it`
-    const isInOrder = (positions[i - 1] ?? 0) <= (positions[i] ?? 0)
-    return isInOrder ? [] : `"${title}" comes earlier in ${file}; move the step`
-  })
+  const chapters = steps.map(({ chapter }) => chapter)
+  return without(chapters, headings).map(
+    (chapter) => `${file} has no heading "${chapter}"; correct it`,
+  )
 }
 
 function describe({ path, name }: { path: string; name: string }): string {

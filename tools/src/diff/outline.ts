@@ -11,8 +11,8 @@ export interface StepOutline {
   /** The heading in the chapter. */
   readonly chapter: string
   /**
-   * What would go wrong without the step. Names from its code go in backticks, and the
-   * title of another step goes in square brackets.
+   * Two or three short sentences: the problem, then the remedy. Names from the step's
+   * code go in backticks, and the title of another step goes in square brackets.
    */
   readonly sentence: string
   /** The few declarations that carry the idea, shown first and in full. */

@@ -13,8 +13,9 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Keep a log',
         chapter: 'The replicated log',
         sentence:
-          'Servers that executed commands in different orders would diverge, so each ' +
-          'records one order in its `log`, which changes only through `replaceFrom`.',
+          'Servers that executed commands in different orders would diverge. So each ' +
+          'server records one order in its `log`, which changes only through ' +
+          '`replaceFrom`.',
         central: { 'messages.ts': 'LogEntry', 'raft.ts': 'log replaceFrom' },
         rest: { 'messages.ts': 'Command', 'raft.ts': 'lastLogIndex termAt entryAt' },
       },
@@ -22,9 +23,9 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Submit a command',
         chapter: 'Submitting a command',
         sentence:
-          'If any server could add commands, two might put different ones at the same ' +
-          'index, so `submit` accepts them only on the leader, and leaves the commit ' +
-          'to [Commit].',
+          'If any server could add commands, they would all compete for the same ' +
+          'index. So `submit` accepts commands only on the leader. The new entry ' +
+          "isn't committed until [Commit].",
         central: { 'raft.ts': 'submit' },
         rest: { 'raft.ts': 'MAX_COMMAND_LENGTH' },
       },
@@ -32,9 +33,9 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Send entries',
         chapter: 'Sending entries',
         sentence:
-          'A command that only the leader has would die with it, so ' +
+          'A command that only the leader has would die with it. So ' +
           '`sendAppendEntries` sends each follower the entries from its `nextIndex` ' +
-          'on, a guess that [Handle replies] corrects.',
+          'on. That index is a guess, which [Handle replies] corrects.',
         central: { 'messages.ts': 'AppendEntriesArgs', 'raft.ts': 'sendAppendEntries' },
         rest: {
           'raft.ts': `nextIndex becomeLeader nextIndexOf entriesFrom MAX_ENTRIES_LENGTH
@@ -46,7 +47,7 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         chapter: 'Accepting entries',
         sentence:
           "Appending whatever arrives would leave gaps and conflicts in a follower's " +
-          'log, so `holds` first checks the preceding entry, and `storeEntries` ' +
+          'log. So `holds` first checks the preceding entry. Then `storeEntries` ' +
           'truncates only where the terms differ.',
         central: { 'raft.ts': 'appendEntries holds storeEntries' },
         rest: { 'messages.ts': 'AppendEntriesReply' },
@@ -55,9 +56,9 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Apply entries',
         chapter: 'Applying entries',
         sentence:
-          'An uncommitted entry can still be overwritten, so `commitUpTo` applies ' +
-          'entries only up to the commit index, which a follower gets from ' +
-          '`leaderCommit` and the leader works out in [Commit].',
+          'An uncommitted entry can still be overwritten. So `commitUpTo` applies ' +
+          'entries only up to the commit index. A follower gets that index from ' +
+          '`leaderCommit`, and the leader works it out in [Commit].',
         central: { 'raft.ts': 'commitUpTo appendEntries' },
         rest: {
           'raft.ts': `commitIndex lastApplied apply orStop ConsensusModuleOptions
@@ -69,9 +70,9 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Handle replies',
         chapter: 'Handling replies',
         sentence:
-          "A leader that ignored replies could neither repair a follower's log nor " +
-          'tell who has an entry, so a rejection moves `nextIndex` back, and a ' +
-          'success raises `matchIndex`, which [Commit] counts.',
+          "Without replies, a leader could neither repair a follower's log nor tell " +
+          'who has an entry. So a rejection moves `nextIndex` back, and a success ' +
+          'raises `matchIndex`.',
         central: { 'raft.ts': 'matchIndex onAppendReply' },
         rest: { 'raft.ts': 'becomeLeader noteProgress matchIndexOf' },
       },
@@ -79,9 +80,9 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Restrict elections',
         chapter: 'The election restriction',
         sentence:
-          'A leader that lacked a committed entry would overwrite it, so a voter ' +
-          'rejects any candidate whose `lastLogTerm` and `lastLogIndex` fail ' +
-          '`isUpToDate`.',
+          'A leader that lacked a committed entry would overwrite it. So a candidate ' +
+          'sends its `lastLogTerm` and `lastLogIndex`. A voter says no if its own log ' +
+          'is more up to date.',
         central: { 'raft.ts': 'requestVote isUpToDate' },
         rest: { 'messages.ts': 'RequestVoteArgs', 'raft.ts': 'startElection' },
       },
@@ -89,9 +90,9 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Commit',
         chapter: 'Committing',
         sentence:
-          "Even an entry on a majority can be overwritten if it's from an earlier " +
-          'term (Figure 8), so `advanceCommitIndex` counts copies only for an entry ' +
-          'of the current term, and earlier entries commit with it.',
+          "Even an entry on a majority can be overwritten, if it's from an earlier " +
+          'term (Figure 8). So `advanceCommitIndex` counts copies only for an entry ' +
+          'of the current term. Earlier entries commit with it.',
         central: { 'raft.ts': 'advanceCommitIndex onAppendReply' },
         rest: { 'raft.ts': 'sendHeartbeats' },
       },
@@ -106,7 +107,7 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         chapter: 'When to persist',
         sentence:
           'A restarted server that had forgotten its vote could vote twice in one ' +
-          'term, so it calls `saveTermAndVote` whenever either changes, before it ' +
+          'term. So it calls `saveTermAndVote` whenever either one changes, before it ' +
           'sends anything.',
         central: {
           'storage-interface.ts': 'Storage',
@@ -122,10 +123,9 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Save the log',
         chapter: 'When to persist',
         sentence:
-          'A crash could erase an entry that had already counted toward a commit, so ' +
-          'a follower calls `sync` before it replies, and the leader counts its own ' +
-          'copy only up to `lastSynced`, which it advances in [Share an fsync with ' +
-          'group commit].',
+          'A crash could erase an entry that had already counted toward a commit. So ' +
+          'a follower calls `sync` before it replies. The leader counts its own copy ' +
+          'only up to `lastSynced`.',
         central: { 'raft.ts': 'sync appendEntries advanceCommitIndex' },
         rest: { 'raft.ts': 'lastSynced replaceFrom', 'storage.ts': 'saveEntries sync' },
       },
@@ -133,8 +133,8 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Recover after a crash',
         chapter: 'Crash recovery',
         sentence:
-          'A restarted server would otherwise begin in term 0 with an empty log, so ' +
-          'the constructor calls `load`, which replays the records in the write-ahead ' +
+          'A restarted server would begin in term 0 with an empty log. So its ' +
+          'constructor calls `load`, which replays the records in the write-ahead ' +
           'log.',
         central: {
           'raft.ts': 'constructor',
@@ -147,9 +147,9 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Share an fsync with group commit',
         chapter: 'Group commit',
         sentence:
-          "One fsync per command would hold throughput to the disk's fsync rate, so " +
-          '`submit` only calls `replicateSoon`, and the commands of one tick share a ' +
-          '`syncBatch` and the `sendMore` of [Keep one batch in flight].',
+          "One fsync per command would hold throughput to the disk's fsync rate. So " +
+          '`submit` leaves the work to `replicateSoon`. The commands of one tick are ' +
+          'then sent together, and share the fsync in `syncBatch`.',
         central: { 'raft.ts': 'replicateSoon replicate syncBatch' },
         rest: { 'raft.ts': 'submit syncSoon replicationTimer syncTimer stop' },
       },
@@ -157,9 +157,9 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Keep one batch in flight',
         chapter: 'Backpressure',
         sentence:
-          'Resending every unacknowledged entry would bury a slow follower in copies, ' +
-          'so `sendMore` sends it nothing while `inFlight` holds a batch, until a ' +
-          'reply clears that in [Handle late replies and lost batches].',
+          'Resending every unacknowledged entry would bury a slow follower in copies. ' +
+          "So the leader records each follower's batch in `inFlight`. Until the " +
+          'follower replies, `sendMore` sends it no more entries.',
         central: { 'raft.ts': 'inFlight sendMore sendAppendEntries' },
         rest: { 'raft.ts': 'sendHeartbeats sendHeartbeat onAccepted becomeLeader' },
       },
@@ -168,10 +168,9 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         chapter: 'Handling replies',
         sentence:
           'A late rejection could cause a needless resend, and a lost batch would ' +
-          'block its follower forever, so the leader ignores a rejection that ' +
-          '`isStale` because its `awaited` batch is no longer in flight, and finds a ' +
-          'lost batch with an empty request, whose rejection reaches `onRejected` and ' +
-          '[Backtrack a term at a time].',
+          'block its follower forever. So the leader ignores a rejection unless the ' +
+          '`awaited` batch is still in flight. To find a lost batch, it sends an ' +
+          'empty request, which the follower rejects.',
         central: { 'raft.ts': 'onAppendReply onAccepted onRejected' },
         rest: { 'raft.ts': 'sendAppendEntries' },
       },
@@ -179,9 +178,9 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Backtrack a term at a time',
         chapter: 'Fast log backtracking',
         sentence:
-          'Backing up one entry per round trip would be too slow after a long ' +
-          "conflict, so the follower's `conflictAt` names the conflicting term, and " +
-          "the leader's `backtrackIndex` skips all of it.",
+          'Backing up one entry per round trip is too slow after a long conflict. So ' +
+          'the follower names the conflicting term, in `conflictAt`. The leader skips ' +
+          'that whole term, in `backtrackIndex`.',
         central: { 'raft.ts': 'conflictAt backtrackIndex' },
         rest: {
           'messages.ts': 'AppendEntriesReply',
@@ -202,8 +201,9 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         chapter: 'The replicated state machine',
         sentence:
           'Servers with the same log would diverge if the store consulted a clock or ' +
-          'a random number, so `apply` uses only the stored data, the operation and ' +
-          "its log `index`, which becomes the key's version for compare-and-swap.",
+          'a random number. So `apply` uses only the stored data, the operation and ' +
+          "its log `index`. That index becomes the key's version, for " +
+          'compare-and-swap.',
         central: { 'kv.ts': 'Operation apply' },
         rest: { 'kv.ts': 'KeyedOperation Result Condition holds change' },
       },
@@ -211,9 +211,9 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Respond once the entry is applied',
         chapter: 'Waiting for the commit',
         sentence:
-          'An entry can still be lost after `submit` returns, so the client waits in ' +
-          '`proposalQueue` until that index is applied, and gets a result only if the ' +
-          'entry there `isOurs`.',
+          'An entry can still be lost after `submit` returns. So the request waits in ' +
+          '`proposalQueue` until its index is applied. It gets a result only if the ' +
+          'entry there is still its own (`isOurs`).',
         central: { 'service.ts': 'request apply' },
         rest: { 'service.ts': 'Proposal answer' },
       },
@@ -221,19 +221,19 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Report one of three outcomes',
         chapter: 'The three outcomes',
         sentence:
-          "The next leader may commit a deposed leader's entries or overwrite them, " +
-          'so reporting either success or failure could be false, and `onChange` ' +
-          'tells every waiting client that the outcome is `unknown`.',
+          "The next leader may commit a deposed leader's entries, or overwrite them. " +
+          'Reporting either success or failure could be false. So `onChange` tells ' +
+          'every waiting client that the outcome is `unknown`.',
         central: { 'service.ts': 'Answer onChange' },
       },
       {
         title: 'Retry only when it is safe',
         chapter: 'Client retries',
         sentence:
-          'Retrying a write whose outcome is unknown could execute it twice, so after ' +
-          'an unknown outcome, `mayRepeat` lets the loop in [Find the leader] resend ' +
-          'only a read; anything that was not done may be resent, unless its ' +
-          'rejection `isFinal`.',
+          'Retrying a write whose outcome is unknown could execute it twice. So after ' +
+          'an unknown outcome, `mayRepeat` allows only a read to be resent. Anything ' +
+          'that was not done may be resent, unless its rejection is final ' +
+          '(`isFinal`).',
         central: { 'client.ts': 'Reply mayRepeat failureFor' },
         rest: { 'client.ts': 'execute', 'kv.ts': 'isRead' },
       },
@@ -241,10 +241,9 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Find the leader',
         chapter: 'Finding the leader',
         sentence:
-          'A client that stuck to one server would fail whenever the leader changed, ' +
-          'so between attempts, which go through [Hedge against a frozen server], it ' +
-          'will `follow` a redirect, or else `moveToBack` the server and take a ' +
-          'growing `pause`.',
+          'A client that stuck to one server would fail whenever the leader changed. ' +
+          'So it will `follow` a redirect, or else move on to the next server. A ' +
+          'growing `pause` gives an election time to finish.',
         central: { 'client.ts': 'attempt follow moveToBack' },
         rest: { 'client.ts': 'pause discoverServers' },
       },
@@ -252,9 +251,10 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Hedge against a frozen server',
         chapter: 'Finding the leader',
         sentence:
-          'A frozen server would hold a client until its deadline, so after ' +
-          '`HEDGE_AFTER_MS` of silence, a read stays `open` while the client tries ' +
-          'another server, and a result from either one counts once it has `arrived`.',
+          'A frozen server would hold a client until its deadline. So after ' +
+          '`HEDGE_AFTER_MS` of silence, the client also sends a read to another ' +
+          'server. The first request stays `open`, and a result from either one ' +
+          'counts.',
         central: { 'hedger.ts': 'next send isDue' },
         rest: { 'hedger.ts': 'signal HEDGE_AFTER_MS', 'client.ts': 'prefer' },
       },
@@ -262,9 +262,9 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Send reads through the log',
         chapter: 'Stale reads',
         sentence:
-          'A deposed leader may not know it, and would return old values if it read ' +
-          'its own store as `readStale` does, so even a read goes to `submit`, and ' +
-          'only the current leader can commit it.',
+          'A deposed leader may not know it, so reading its own store, as `readStale` ' +
+          'does, can return old values. So even a read goes to `submit`. A leader ' +
+          "can't commit it after a quorum has moved to a newer term.",
         central: { 'service.ts': 'request readStale' },
       },
       {
@@ -272,8 +272,8 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         chapter: 'Backpressure and timeouts',
         sentence:
           'A leader without a quorum would pile up entries and keep clients waiting ' +
-          'forever, so `hasRoomFor` limits the queue, and a request ends with an ' +
-          'unknown outcome after `timeoutMs`.',
+          'forever. So `hasRoomFor` limits the queue. After `timeoutMs`, a request ' +
+          'ends with an unknown outcome.',
         central: { 'service.ts': 'hasRoomFor DEFAULT_LIMITS request' },
       },
     ],
@@ -286,10 +286,9 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Recognize retries',
         chapter: 'Sessions',
         sentence:
-          'A retry is a new log entry and would execute again, so every attempt at a ' +
-          'write carries the same client ID and `serial`, and servers answer a repeat ' +
-          'with the `cached` response, which they keep until [Discard acknowledged ' +
-          'responses].',
+          'A retry is a new log entry, and would execute again. So every attempt at a ' +
+          'write carries the same client ID and sequence number (`serial`). Servers ' +
+          'answer a duplicate with the `cached` response.',
         central: {
           'sessions.ts': 'executeOnce executeEntry',
           'client.ts': 'executeOnce',
@@ -300,10 +299,9 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Discard acknowledged responses',
         chapter: 'The session table',
         sentence:
-          'Cached responses would pile up forever, so each write carries ' +
-          '`acknowledged`, the sequence number up to which its client has every ' +
-          'response, and servers drop those; in case a client never acknowledges, ' +
-          'they also keep only the last `window` of them.',
+          'Cached responses would pile up forever. So each write says which responses ' +
+          'its client has received (`acknowledged`), and servers drop those. In case ' +
+          'a client never says, they also keep only the last `window` of them.',
         central: {
           'sessions.ts': 'acknowledge executeOnce',
           'client-session.ts': 'acknowledged',
@@ -315,9 +313,9 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         chapter: 'Session expiry',
         sentence:
           'If each server timed sessions by its own clock, they would disagree on ' +
-          'which writes to execute, so the leader stamps some entries with the time ' +
-          '`elapsed` since its election, and applying them advances a shared `time`, ' +
-          'the only clock that `expire` reads.',
+          'which writes to execute. So the leader stamps some entries with the time ' +
+          '`elapsed` since its election. Applying them advances a shared `time`, the ' +
+          'only clock that `expire` reads.',
         central: { 'sessions.ts': 'advanceTime expire', 'service.ts': 'request' },
         rest: { 'sessions.ts': 'apply use evictOverLimit' },
       },
@@ -326,9 +324,8 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         chapter: 'The no-op entry',
         sentence:
           "A new leader doesn't know which earlier entries are committed, so its " +
-          'reads could miss a write; it finds out by committing an entry with a null ' +
-          '`command`, and has `Reads` remember that entry as `firstIndex`, which ' +
-          'every read in [Serve reads with ReadIndex] must wait for.',
+          'reads could miss a write. It finds out by committing a no-op, an entry ' +
+          'with a null `command`. Its reads wait for that entry, at `firstIndex`.',
         central: {
           'raft.ts': 'becomeLeader',
           'reads.ts': 'constructor',
@@ -340,10 +337,9 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Serve reads with ReadIndex',
         chapter: 'ReadIndex',
         sentence:
-          'A deposed leader would serve stale data, so a read notes `commitIndex`, or ' +
-          "`firstIndex` if that's higher, and stays in `waiting` until a quorum has " +
-          'answered the next `round` of heartbeats; the service then waits for that ' +
-          'index to be applied, as [Read from a follower] shows.',
+          'A deposed leader would serve stale data. So a read notes `commitIndex`, or ' +
+          "the no-op's index if that's higher, and waits for a quorum to answer a new " +
+          "`round` of heartbeats. It's served once the noted index is applied.",
         central: { 'reads.ts': 'add begin confirm settle' },
         rest: {
           'raft.ts': `readIndex reads sendHeartbeatsSoon sendHeartbeats
@@ -356,9 +352,9 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Read from a follower',
         chapter: 'Follower reads',
         sentence:
-          'Without this, one server has to serve every read; with it, a follower asks ' +
-          'the `leader` only for a confirmed read index, through `onReadIndex`, and ' +
-          'serves the read itself when `lastApplied` reaches that index.',
+          'So far, the leader has to serve every read. Now a follower asks the ' +
+          '`leader` only for a confirmed read index. The follower serves the read ' +
+          'itself, once `lastApplied` reaches that index.',
         central: { 'raft.ts': 'readIndex onReadIndex', 'service.ts': 'confirm' },
         rest: {
           'messages.ts': 'ReadIndexArgs ReadIndexReply Peer',
@@ -369,10 +365,10 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Read under a lease',
         chapter: 'Leader leases',
         sentence:
-          'Without a lease, every read waits for a round of heartbeats; while ' +
-          '`isLeased`, the leader skips the round, because followers ignore ' +
-          'candidates for at least `leaseLimitMs` ([Ignore candidates during a ' +
-          'lease]), which `leaseMs` shortens to allow for clock drift.',
+          'Every read still waits for a round of heartbeats. With leases, followers ' +
+          'promise not to vote for `leaseLimitMs` after each one, so the leader can ' +
+          'skip the round while `isLeased`. It ends its lease early, to allow for ' +
+          'clock drift.',
         central: { 'reads.ts': 'isLeased constructor add' },
         rest: {
           'raft.ts': `LEASE_PROMISE_MS lease leaseLimitMs constructor becomeLeader
@@ -383,8 +379,8 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Ignore candidates during a lease',
         chapter: 'Keeping the promise',
         sentence:
-          "Electing a new leader during a lease would make the old one's reads stale, " +
-          'so a server ignores candidates while `heardLeaderRecently`, and even sets ' +
+          "Electing a new leader during a lease would make the old one's reads stale. " +
+          'So a server ignores candidates while `heardLeaderRecently`. It also sets ' +
           '`heardLeaderAt` when it starts, in case it answered a leader right before ' +
           'a crash.',
         central: { 'raft.ts': 'requestVote heardLeaderRecently start' },
@@ -400,10 +396,10 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Give the log a base',
         chapter: 'The compacted log',
         sentence:
-          'Once a snapshot of the state replaces the oldest entries ([Compact the ' +
-          'log, but keep a tail]), the consistency check would have no term to ' +
-          'compare, so `base` remembers the index and term of the last discarded ' +
-          'entry, and offsets every lookup.',
+          'The log grows forever, so this part replaces its oldest entries with a ' +
+          'snapshot of the state. The consistency check still needs the index and ' +
+          'term of the last discarded entry. `base` remembers both, and `log` now ' +
+          'starts after it.',
         central: { 'raft.ts': 'base termAt holds' },
         rest: {
           'messages.ts': 'Position',
@@ -412,71 +408,13 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         },
       },
       {
-        title: 'Send a snapshot',
-        chapter: 'InstallSnapshot',
-        sentence:
-          'A follower that needs discarded entries could never catch up, so ' +
-          '`sendSnapshot` sends the latest snapshot (from [Take a snapshot in the ' +
-          "background]) in chunks, each starting where the follower's `received` " +
-          'says, until `endSending` closes the transfer.',
-        central: { 'raft.ts': 'sendMore sendSnapshot onSnapshotReply' },
-        rest: {
-          'messages.ts': 'InstallSnapshotArgs InstallSnapshotReply Peer',
-          'raft.ts': `InFlightRequest inFlight snapshots sendChunk onAppendReply
-            onAccepted probe becomeFollower`,
-          'snapshots.ts': 'pieceFor noteReceived',
-        },
-      },
-      {
-        title: 'Install a snapshot',
-        chapter: 'Installing a snapshot',
-        sentence:
-          'A late or partial snapshot would roll back or corrupt the state, so a ' +
-          'follower collects chunks only while `isNeeded`, and drops them in a new ' +
-          'term (`forgetArriving`); after the last chunk, `install` and ' +
-          '`noteSnapshot` replace its state, log and commit index together.',
-        central: { 'raft.ts': 'installSnapshot install', 'snapshots.ts': 'receive' },
-        rest: {
-          'raft.ts': 'noteSnapshot hearLeader appendEntries becomeFollower',
-          'snapshots.ts': 'install',
-        },
-      },
-      {
-        title: 'Compact the log, but keep a tail',
-        chapter: 'The tail',
-        sentence:
-          'A follower one entry behind would need a whole snapshot if the log were ' +
-          "compacted right up to the snapshot's end, so when [Take a snapshot in the " +
-          'background] completes a snapshot, `compactBefore` spares the recent ' +
-          'entries that `tailOf` picks.',
-        central: {
-          'snapshots.ts': 'tailOf',
-          'raft.ts': 'compactBefore continueSnapshotSoon',
-        },
-        rest: { 'snapshots.ts': 'TAIL_FRACTION intervalLength' },
-      },
-      {
-        title: 'Include the sessions',
-        chapter: 'What a snapshot contains',
-        sentence:
-          'With only keys in the snapshot, a restored server would execute a retried ' +
-          'write again, so the snapshot also holds each session, its cached `answers` ' +
-          'and the shared clock, `time`.',
-        central: {
-          'session-snapshot.ts': 'snapshotLines',
-          'sessions.ts': 'snapshot restoreLine',
-        },
-        rest: { 'sessions.ts': 'restore' },
-      },
-      {
         title: 'Take a snapshot in the background',
         chapter: 'Snapshots in the background',
         sentence:
-          "Writing a large state in one go would stop heartbeats, so it's frozen " +
-          '([Freeze and restore the state]) and a timer calls `takeMore` for each ' +
-          'chunk; unlike in [Install a snapshot], `startLog` may run before the ' +
-          'snapshot is durable, because the old log file has every entry up to the ' +
-          'new one.',
+          'Writing a large state in one go would stop heartbeats. So `takeSnapshot` ' +
+          'starts a snapshot at the last applied entry, and a timer calls `takeMore` ' +
+          'to write one chunk at a time. Later entries go to a new log file, so that ' +
+          'the old one can be deleted.',
         central: {
           'raft.ts': 'takeSnapshot continueSnapshotSoon',
           'snapshots.ts': 'takeMore',
@@ -488,10 +426,11 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Freeze and restore the state',
         chapter: "The state machine's side",
         sentence:
-          'A write applied between two chunks would leak into the snapshot and later ' +
-          'execute twice, so each `Session` is now immutable, a snapshot reads a ' +
-          'copy-on-write `clone` of the store, and `restore` builds a separate state ' +
-          "and swaps it in when it's complete.",
+          'A write applied between two chunks would leak into the snapshot, and ' +
+          'execute again after a restore. So a snapshot reads a frozen state: a ' +
+          'copy-on-write `clone` of the store, and sessions that are now immutable. ' +
+          "Likewise, `restore` builds a separate state, and swaps it in when it's " +
+          'complete.',
         central: {
           'snapshots.ts': 'StateMachine',
           'kv.ts': 'pairs',
@@ -505,24 +444,81 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         },
       },
       {
+        title: 'Include the sessions',
+        chapter: 'What a snapshot contains',
+        sentence:
+          'A server restored without the sessions would reject writes that the others ' +
+          'execute. Without the cached `answers`, it would execute a retry twice. So ' +
+          'a snapshot holds both, along with the `time` that expires sessions.',
+        central: {
+          'session-snapshot.ts': 'snapshotLines',
+          'sessions.ts': 'snapshot restoreLine',
+        },
+        rest: { 'sessions.ts': 'restore' },
+      },
+      {
         title: 'Decide when to take a snapshot',
         chapter: 'When to take a snapshot',
         sentence:
-          'Frequent snapshots would keep rewriting the whole state, and rare ones ' +
-          "would let the log fill the disk, so `noteApplied` adds up the commands' " +
-          'lengths, and `isDue` turns true at a `threshold` that grows with the last ' +
+          'Frequent snapshots keep rewriting the whole state, and rare ones let the ' +
+          'log fill the disk. So each server adds up the size of the commands that it ' +
+          'applies. A snapshot `isDue` at a `threshold` that grows with the last ' +
           "snapshot's size.",
         central: { 'raft.ts': 'commitUpTo', 'snapshots.ts': 'isDue threshold' },
         rest: { 'snapshots.ts': 'noteApplied' },
       },
       {
+        title: 'Compact the log, but keep a tail',
+        chapter: 'The tail',
+        sentence:
+          'Once a snapshot is complete, the entries that it covers can go. But a ' +
+          "follower that's slightly behind may still need the last few. So " +
+          '`compactBefore` moves the base only as far as a tail of recent entries, ' +
+          'which `tailOf` picks.',
+        central: {
+          'snapshots.ts': 'tailOf',
+          'raft.ts': 'compactBefore continueSnapshotSoon',
+        },
+        rest: { 'snapshots.ts': 'TAIL_FRACTION intervalLength' },
+      },
+      {
         title: 'Recover from a snapshot',
         chapter: 'Crash safety',
         sentence:
-          'A restarted server can no longer replay its log from entry 1, so `recover` ' +
-          'loads the latest snapshot into the state machine, and `noteSnapshot` marks ' +
-          'everything that it covers as committed and applied.',
+          'A restarted server can no longer replay its log from entry 1. So `recover` ' +
+          'loads the latest snapshot into the state machine. Then `noteSnapshot` ' +
+          'marks everything that it covers as committed and applied.',
         central: { 'raft.ts': 'constructor noteSnapshot', 'snapshots.ts': 'recover' },
+      },
+      {
+        title: 'Send a snapshot',
+        chapter: 'InstallSnapshot',
+        sentence:
+          "A follower that's behind even the tail needs entries that the leader has " +
+          'discarded. So `sendSnapshot` sends the latest snapshot instead, one chunk ' +
+          'at a time. Each reply says how much the follower has `received`, and the ' +
+          'leader continues from there.',
+        central: { 'raft.ts': 'sendMore sendSnapshot onSnapshotReply' },
+        rest: {
+          'messages.ts': 'InstallSnapshotArgs InstallSnapshotReply Peer',
+          'raft.ts': `InFlightRequest inFlight snapshots sendChunk onAppendReply
+            onAccepted probe becomeFollower`,
+          'snapshots.ts': 'pieceFor noteReceived',
+        },
+      },
+      {
+        title: 'Install a snapshot',
+        chapter: 'Installing a snapshot',
+        sentence:
+          'A late snapshot would roll the state back, and a partial one would corrupt ' +
+          "it. So a follower accepts only a snapshot that's ahead of its commit index " +
+          '(`isNeeded`), and waits for the last chunk. Then `install` saves it to ' +
+          'disk, and replaces the state and the log in one step.',
+        central: { 'raft.ts': 'installSnapshot install', 'snapshots.ts': 'receive' },
+        rest: {
+          'raft.ts': 'noteSnapshot hearLeader appendEntries becomeFollower',
+          'snapshots.ts': 'install',
+        },
       },
     ],
     other: {
@@ -538,11 +534,10 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Change one server at a time',
         chapter: 'One server at a time',
         sentence:
-          'Two member lists (configurations) that differ by two servers can have ' +
-          'disjoint quorums and elect two leaders, so the list `after` a change ' +
-          'differs by one server, and `immediateOutcome` rejects a change until ' +
-          "`commitIndex` covers both the previous one and the leader's no-op, at " +
-          '`firstIndex`.',
+          "Servers can't all switch to a new member list at once, so an old and a new " +
+          'quorum could each elect a leader. The quorums overlap if each `change` ' +
+          'adds or removes only one server. To keep two changes from adding up, a ' +
+          'leader first waits for the previous one, and its own no-op, to commit.',
         central: { 'changes.ts': 'change immediateOutcome', 'raft.ts': 'changeTo' },
         rest: {
           'messages.ts': 'Member Configuration Outcome OnOutcome',
@@ -554,10 +549,10 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Keep configurations in the log',
         chapter: 'When a configuration takes effect',
         sentence:
-          "If a configuration took effect only on commit, servers that hadn't heard " +
-          'of the commits could fall two changes behind and elect a second leader, so ' +
-          'a server uses the `latest` of the `configurations` in its log at once, and ' +
-          'falls back if that entry is overwritten.',
+          'A member list, or configuration, is a log entry. If it took effect only on ' +
+          'commit, servers that missed the news could fall two changes behind and ' +
+          'elect a second leader. So a server uses the `latest` of the ' +
+          "`configurations` in its log at once, and falls back if it's overwritten.",
         central: { 'configuration.ts': 'replaceFrom latest', 'raft.ts': 'replaceFrom' },
         rest: {
           'messages.ts': 'LogEntry PlacedConfiguration',
@@ -568,10 +563,10 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Update quorums and peers',
         chapter: 'When a configuration takes effect',
         sentence:
-          'A leader also replicates to non-members ([Add a server as a learner] and ' +
-          '[Remove a server]), whose copies must not decide a commit, so ' +
-          '`connectPeers` includes them, while `majority` and `reachedByMajority` ' +
-          'count only the members.',
+          'The peers and the quorum size were fixed at startup. Now `connectPeers` ' +
+          'follows the latest configuration, plus any servers that are joining or ' +
+          'leaving. Only the members count toward a `majority`, in elections, commits ' +
+          'and reads.',
         central: {
           'configuration.ts': 'reachedByMajority',
           'raft.ts': 'advanceCommitIndex connectPeers',
@@ -586,9 +581,9 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Put the configuration in snapshots',
         chapter: 'Rolling back a configuration',
         sentence:
-          "Compaction would discard the entry that lists the members, so a snapshot's " +
-          '`placed` field holds the configuration as of its last entry, and ' +
-          '`configurations` starts over from there when the snapshot is installed.',
+          'Compaction would discard the entry that lists the members. So a snapshot ' +
+          'stores the configuration as of its last entry, in `placed`. A server that ' +
+          'installs the snapshot rebuilds its `configurations` from there.',
         central: { 'raft.ts': 'takeSnapshot install', 'configuration.ts': 'begin' },
         rest: {
           'messages.ts': 'SnapshotPosition InstallSnapshotArgs',
@@ -601,19 +596,19 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Add a server as a learner',
         chapter: 'Learners',
         sentence:
-          'An empty server that counted toward the quorum could stall commits, so a ' +
-          'new server starts as a `learner`: `connectPeers` makes the leader ' +
-          "replicate to it, but it isn't a member until [Catch up as a learner].",
+          "A new server's log is empty, so a quorum that needed it would stall. So it " +
+          "starts as a `learner`. The leader replicates to it, but it isn't a member " +
+          'yet, and counts toward no quorum.',
         central: { 'changes.ts': 'begin others learner Pending' },
       },
       {
         title: 'Catch up as a learner',
         chapter: 'Catching up in rounds',
         sentence:
-          'Clients keep writing, so a learner may never have the very last entry; it ' +
-          'copies the log in rounds, each up to the `roundEnd` set when it began, and ' +
-          'a `noteAnswer` that ends a round within `electionTimeoutMs` makes it a ' +
-          'member, unless `goOn` has given up on it.',
+          'Clients keep writing, so a learner may never have the very last entry. So ' +
+          'it catches up in rounds, each ending where the log ended when the round ' +
+          'began (`roundEnd`). It becomes a member once a round takes less than an ' +
+          'election timeout, and the leader gives up after ten slower ones.',
         central: { 'changes.ts': 'CatchUp advanceCatchUp noteAnswer goOn' },
         rest: {
           'raft.ts': `onAccepted onSnapshotReply sendHeartbeats disconnectedAt
@@ -625,9 +620,10 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Remove a server',
         chapter: 'Removing a server',
         sentence:
-          'A server that the leader dropped at once would never hear of its removal, ' +
-          'so `trackDeparting` adds it to `departingServers`, and it gets entries ' +
-          'until it has seen its removal commit or a deadline passes.',
+          'If the leader dropped a removed server at once, that server would miss the ' +
+          'news and keep campaigning. So `trackDeparting` keeps it among the peers ' +
+          'for a while. The leader stops once the server knows that its removal has ' +
+          'committed, or at a deadline.',
         central: { 'changes.ts': 'change trackDeparting others noteAnswer' },
         rest: { 'changes.ts': 'resumeRemoval' },
       },
@@ -635,11 +631,10 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Remove the leader',
         chapter: 'Removing the leader',
         sentence:
-          'In a cluster of two, a leader that appended its own removal and left would ' +
-          'strand the other server without a quorum, so until `noteCommitted` sees ' +
-          'that entry commit, the leader stays, and `mayCampaign` even allows its ' +
-          'reelection in [Hold a pre-vote] (`isOurs` only guards against mixing up ' +
-          'two clusters).',
+          'A leader that appends its own removal may have the only copy of that ' +
+          'entry. If it left at once, the rest of a two-server cluster could never ' +
+          'reach a quorum. So it keeps leading, and may even campaign again ' +
+          '(`mayCampaign`), until it knows that the entry has committed.',
         central: {
           'changes.ts': 'noteCommitted',
           'configuration.ts': 'mayCampaign',
@@ -651,10 +646,10 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Hold a pre-vote',
         chapter: 'Pre-vote',
         sentence:
-          'An isolated server would keep raising its term and depose a healthy leader ' +
-          'on its return, so `askForVotes` first sends a `preVote`, which changes no ' +
-          'state; a real election follows only if a quorum agrees before ' +
-          '`cancelCampaign` ends the attempt.',
+          'An isolated server keeps raising its term, and deposes a healthy leader ' +
+          'when it returns. So a server first asks whether it could win, with a ' +
+          '`preVote` that changes nothing on the voters. It raises its term only if a ' +
+          'quorum says yes.',
         central: { 'raft.ts': 'startPreVote preVote countVotes' },
         rest: {
           'messages.ts': 'Peer',
@@ -668,8 +663,8 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         chapter: 'Leader stickiness',
         sentence:
           'A server that has lost only its link to the leader could still win a ' +
-          'pre-vote, so the others ignore candidates while `heardLeaderRecently`, and ' +
-          '`stickinessMs` now applies even without leases.',
+          'pre-vote. So the others ignore candidates while `heardLeaderRecently`. ' +
+          'Part 5 did this only for leases; now `stickinessMs` always applies.',
         central: { 'raft.ts': 'stickinessMs heardLeaderRecently preVote' },
         rest: { 'raft.ts': 'requestVote heardLeaderAt start' },
       },
@@ -677,9 +672,10 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Step down with CheckQuorum',
         chapter: 'CheckQuorum',
         sentence:
-          'A leader that can send but not receive would commit nothing while its ' +
-          'heartbeats blocked any election, so before each round it checks ' +
-          '`hasLostQuorum`, and if so becomes a follower and clears `leaderId`.',
+          'A leader that can send but not receive commits nothing, yet its heartbeats ' +
+          'prevent an election. So it checks `hasLostQuorum` before each round of ' +
+          'heartbeats. If no quorum has answered for an election timeout, it steps ' +
+          'down.',
         central: { 'raft.ts': 'hasLostQuorum sendHeartbeats' },
         rest: { 'raft.ts': 'becomeFollower', 'reads.ts': 'unconfirmed' },
       },
@@ -687,10 +683,10 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Transfer leadership',
         chapter: 'Leadership transfer',
         sentence:
-          'Shutting a leader down would leave clients waiting for an election ' +
-          'timeout, so `timeoutNow` makes a caught-up follower campaign at once, and ' +
-          '`isHandover` gets it past stickiness; to let it catch up, the leader ' +
-          'rejects commands from the start of the `handover` until `endHandover`.',
+          'Shutting a leader down leaves clients waiting for an election timeout. So ' +
+          'the leader stops accepting commands (`handover`), lets a follower catch ' +
+          'up, and sends it `timeoutNow`. That follower campaigns at once, and ' +
+          '`isHandover` gets its requests past stickiness.',
         central: { 'changes.ts': 'handOver askForElection', 'raft.ts': 'timeoutNow' },
         rest: {
           'messages.ts': 'TimeoutNowArgs TimeoutNowReply RequestVoteArgs Peer',
