@@ -6,8 +6,11 @@ import { changedRows, type Row } from './rows.ts'
 
 export interface Change {
   readonly path: string
-  /** Absent for lines outside any declaration, such as imports. */
-  readonly declaration?: Declaration | undefined
+  /**
+   * As in the new file, unless it was removed. Absent for lines outside any declaration,
+   * such as imports.
+   */
+  declaration?: Declaration | undefined
   /** All of its lines, including unchanged ones. */
   readonly rows: Row[]
   /** Set if a syntax error kept the file from being split. */
@@ -49,6 +52,8 @@ export function splitChanges({
       current = { path, declaration, rows: [] }
       changes.push(current)
     }
+    // If a declaration has moved, its deleted lines may have come first.
+    if (row.newLine) current.declaration = declaration
     current.rows.push(row)
   }
   return changes.map(dropStrayMarks)

@@ -42,7 +42,7 @@ export function groupByIdea(lesson: PartComparison, outline: Outline): Grouping 
       const others = find(step.rest).filter(isChanged)
       // A step whose central code was renamed still has to show something.
       const rest = central.length > 0 ? others.filter(isGrouped) : others
-      const linked = others.filter((change) => !rest.includes(change))
+      const linked = others.filter((change) => !rest.includes(change) && exists(change))
       return { ...step, central, rest, linked }
     })
     .filter((step) => changesOf(step).some(isChanged))
@@ -65,6 +65,11 @@ export function otherStepsWith(
   steps: readonly Step[],
 ): Step[] {
   return steps.filter((each) => each !== step && changesOf(each).includes(change))
+}
+
+/** A removed declaration has no line to link to. */
+function exists({ rows }: Change): boolean {
+  return rows.some(({ newLine }) => newLine)
 }
 
 function isGrouped({ path }: Change): boolean {

@@ -47,6 +47,7 @@ beforeEach(() => {
     write(`${part}/test/lab.ts`, '')
   }
   write('part3/src/storage.ts', classOf(method('load'), method('saveEntries')))
+  rmSync(join(root, 'part2/src/storage.ts'), { force: true })
   write('part3/README.md', NOTE)
   write('docs/part3.md', CHAPTER)
 })
@@ -88,6 +89,20 @@ test('a step shows its central code from any file, and links to the rest', () =>
   )
   const [, id] = /href="#([^"]*)"><code>saveEntries/.exec(section(page, 'step-1')) ?? []
   expect(rowsIn(section(page, id ?? ''))[0]).toMatchObject({ text: '  saveEntries() {' })
+})
+
+test('a link leads to a moved method’s new line, and none to a removed one', () => {
+  const [load, other] = [method('load', 'a()', 'b()'), method('other', 'c()', 'd()')]
+  write(
+    'part2/src/storage.ts',
+    classOf(method('saveEntries'), method('sync'), load, other),
+  )
+  write('part3/src/storage.ts', classOf(load, other, method('saveEntries', 'e()')))
+  const page = render()
+  const step = section(page, 'step-1')
+  expect(textOf(step)).toMatch(/More in storage.ts below: saveEntries \(line\W.*12\)\n/)
+  const [, id] = /href="#([^"]*)"><code>saveEntries/.exec(step) ?? []
+  expect(rowsIn(section(page, id ?? ''))[0]).toMatchObject({ line: 12 })
 })
 
 test('a step whose central code is gone shows what it would link to', () => {
@@ -194,8 +209,10 @@ const OUTLINE = {
   other: { 'raft.ts': 'appendEntries' },
 }
 
-test('a complete outline passes the check', () => {
-  expect(checkOutline(root, 'part2', 'part3', OUTLINE)).toEqual([])
+test('a complete outline passes the check, in any order and with no names', () => {
+  const plain = { ...LOAD, sentence: 'Read it back.', rest: SAVE.central }
+  for (const steps of [OUTLINE.steps, [plain, SAVE]])
+    expect(checkOutline(root, 'part2', 'part3', { ...OUTLINE, steps })).toEqual([])
 })
 
 test.each([
@@ -210,17 +227,12 @@ test.each([
   ],
   ['#gone is unchanged', { other: { 'raft.ts': 'appendEntries gone' } }],
   ['no heading "Gone"', { steps: [{ ...SAVE, chapter: 'Gone' }, LOAD] }],
-  ['"Save" comes earlier', { steps: [LOAD, SAVE] }],
   [
     'storage.ts is taught',
     { files: 'raft.ts messages.ts', steps: [{ ...SAVE, sentence: '' }] },
   ],
   ['names gone, which', { steps: [SAVE, { ...LOAD, sentence: 'Call `gone`.' }] }],
   ['refers to "Load"', { steps: [SAVE] }],
-  [
-    'names nothing that changes in src/raft.ts#sync',
-    { steps: [SAVE, { ...LOAD, rest: SAVE.central }] },
-  ],
   ['no src/gone.ts', { files: `${OUTLINE.files} gone.ts` }],
 ])('the check reports: %s', (problem, edit) => {
   expect(checkOutline(root, 'part2', 'part3', { ...OUTLINE, ...edit })).toEqual([
