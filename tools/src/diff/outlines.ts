@@ -429,8 +429,8 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
           'A write applied between two chunks would leak into the snapshot, and ' +
           'execute again after a restore. So a snapshot reads a frozen state: a ' +
           'copy-on-write `clone` of the store, and sessions that are now immutable. ' +
-          "Likewise, `restore` builds a separate state, and swaps it in when it's " +
-          'complete.',
+          '`restore` works on a separate state too, so that nobody reads a half-built ' +
+          'one.',
         central: {
           'snapshots.ts': 'StateMachine',
           'kv.ts': 'pairs',
@@ -448,8 +448,9 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         chapter: 'What a snapshot contains',
         sentence:
           'A server restored without the sessions would reject writes that the others ' +
-          'execute. Without the cached `answers`, it would execute a retry twice. So ' +
-          'a snapshot holds both, along with the `time` that expires sessions.',
+          'execute. With sessions but no cached `answers`, it would execute a retried ' +
+          'write again. So a snapshot holds both, along with the `time` that expires ' +
+          'sessions.',
         central: {
           'session-snapshot.ts': 'snapshotLines',
           'sessions.ts': 'snapshot restoreLine',
@@ -511,9 +512,9 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         chapter: 'Installing a snapshot',
         sentence:
           'A late snapshot would roll the state back, and a partial one would corrupt ' +
-          "it. So a follower accepts only a snapshot that's ahead of its commit index " +
-          '(`isNeeded`), and waits for the last chunk. Then `install` saves it to ' +
-          'disk, and replaces the state and the log in one step.',
+          "it. So a follower installs only a complete snapshot that's ahead of its " +
+          "commit index (`isNeeded`). If its log has the snapshot's last entry, the " +
+          'later entries are `kept`, because the leader may be counting on them.',
         central: { 'raft.ts': 'installSnapshot install', 'snapshots.ts': 'receive' },
         rest: {
           'raft.ts': 'noteSnapshot hearLeader appendEntries becomeFollower',
@@ -534,29 +535,42 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Change one server at a time',
         chapter: 'One server at a time',
         sentence:
-          "Servers can't all switch to a new member list at once, so an old and a new " +
-          'quorum could each elect a leader. The quorums overlap if each `change` ' +
-          'adds or removes only one server. To keep two changes from adding up, a ' +
-          'leader first waits for the previous one, and its own no-op, to commit.',
-        central: { 'changes.ts': 'change immediateOutcome', 'raft.ts': 'changeTo' },
+          "Servers can't all switch to a new member list at once. Two of three old " +
+          'members and three of five new ones could then each elect a leader. Old and ' +
+          'new quorums overlap if each `change` adds or removes only one server.',
+        central: { 'changes.ts': 'change', 'raft.ts': 'changeTo' },
         rest: {
-          'messages.ts': 'Member Configuration Outcome OnOutcome',
+          'messages.ts': 'Member Configuration',
           'raft.ts': 'changes',
-          'changes.ts': 'request begin noteCommitted',
+          'changes.ts': 'begin',
         },
       },
       {
         title: 'Keep configurations in the log',
         chapter: 'When a configuration takes effect',
         sentence:
-          'A member list, or configuration, is a log entry. If it took effect only on ' +
-          'commit, servers that missed the news could fall two changes behind and ' +
-          'elect a second leader. So a server uses the `latest` of the ' +
-          "`configurations` in its log at once, and falls back if it's overwritten.",
+          'A leader can tell which servers store an entry, but not which ones know ' +
+          'that it has committed. So a server uses the `latest` member list, or ' +
+          "configuration, in its log at once, and falls back if it's overwritten. By " +
+          'the time that entry commits, a quorum has already switched.',
         central: { 'configuration.ts': 'replaceFrom latest', 'raft.ts': 'replaceFrom' },
         rest: {
           'messages.ts': 'LogEntry PlacedConfiguration',
           'raft.ts': 'configurations becomeLeader constructor',
+        },
+      },
+      {
+        title: 'Wait before the next change',
+        chapter: 'The single-server change bug',
+        sentence:
+          'Two single-server changes, even by different leaders, could add up to ' +
+          'disjoint quorums. So a leader waits until the previous change and its own ' +
+          "no-op (`firstIndex`) have committed. A server that has the no-op won't " +
+          "vote for one whose log ends in an earlier leader's competing change.",
+        central: { 'changes.ts': 'immediateOutcome' },
+        rest: {
+          'messages.ts': 'Outcome OnOutcome',
+          'changes.ts': 'request noteCommitted',
         },
       },
       {
@@ -606,9 +620,9 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         chapter: 'Catching up in rounds',
         sentence:
           'Clients keep writing, so a learner may never have the very last entry. So ' +
-          'it catches up in rounds, each ending where the log ended when the round ' +
-          'began (`roundEnd`). It becomes a member once a round takes less than an ' +
-          'election timeout, and the leader gives up after ten slower ones.',
+          'it catches up in rounds, each covering the entries that existed when it ' +
+          "began (`roundEnd`). It becomes a member after a round that's shorter than " +
+          'an election timeout, unless the leader has given up on it.',
         central: { 'changes.ts': 'CatchUp advanceCatchUp noteAnswer goOn' },
         rest: {
           'raft.ts': `onAccepted onSnapshotReply sendHeartbeats disconnectedAt
@@ -632,9 +646,9 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         chapter: 'Removing the leader',
         sentence:
           'A leader that appends its own removal may have the only copy of that ' +
-          'entry. If it left at once, the rest of a two-server cluster could never ' +
-          'reach a quorum. So it keeps leading, and may even campaign again ' +
-          '(`mayCampaign`), until it knows that the entry has committed.',
+          "entry. In a cluster of two, the other server can't be elected then, " +
+          'because its log is behind. So the leader stays, and may even campaign ' +
+          'again (`mayCampaign`), until it knows that the entry has committed.',
         central: {
           'changes.ts': 'noteCommitted',
           'configuration.ts': 'mayCampaign',
@@ -664,7 +678,8 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         sentence:
           'A server that has lost only its link to the leader could still win a ' +
           'pre-vote. So the others ignore candidates while `heardLeaderRecently`. ' +
-          'Part 5 did this only for leases; now `stickinessMs` always applies.',
+          'Part 5 did this only for leases; now `stickinessMs` applies without them ' +
+          'too.',
         central: { 'raft.ts': 'stickinessMs heardLeaderRecently preVote' },
         rest: { 'raft.ts': 'requestVote heardLeaderAt start' },
       },
@@ -674,8 +689,8 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         sentence:
           'A leader that can send but not receive commits nothing, yet its heartbeats ' +
           'prevent an election. So it checks `hasLostQuorum` before each round of ' +
-          'heartbeats. If no quorum has answered for an election timeout, it steps ' +
-          'down.',
+          'heartbeats. It steps down once it has been sending them for an election ' +
+          'timeout with no quorum answering.',
         central: { 'raft.ts': 'hasLostQuorum sendHeartbeats' },
         rest: { 'raft.ts': 'becomeFollower', 'reads.ts': 'unconfirmed' },
       },
