@@ -127,6 +127,15 @@ test('three servers each get a column on a laptop', async () => {
   expect(headers).toEqual(['ms', 'TEST', 'Server 0', 'Server 1', 'Server 2'])
 })
 
+test('half of a screen gets columns or lanes, and not the layout of a phone', async () => {
+  const page = await open(urlsBySize.get(3) ?? '', LAPTOP)
+  const looks = { 720: 'lanes', 960: 'columns', 1050: 'lanes' }
+  for (const [width, look] of Object.entries(looks)) {
+    await page.setViewportSize({ width: Number(width), height: 800 })
+    await page.waitForSelector(`.table[data-look=${look}]:not(.narrow)`)
+  }
+})
+
 test.each([3, 5, 7])('no message is clipped on a phone with %i servers', async (n) => {
   const page = await open(`${urlsBySize.get(n)}#hb=1`, PHONE)
   expect(await page.getByLabel('Lanes').isChecked()).toBe(true)
