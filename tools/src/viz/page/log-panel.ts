@@ -97,7 +97,7 @@ export function renderLogs(
     h('tbody', {}, ...rows),
   )
   table.style.setProperty('--entry', `${entryWidth}px`)
-  const key = `t2: term 2 · thick line: committed · ✓ applied · red: missing or different${
+  const key = `t2: term 2 · thick line: committed · ✓ applied · ≠ different · empty: missing${
     leader?.state.nextIndex ? ' · ● matchIndex · ▲ nextIndex' : ''
   }`
   const title = h('small', {}, options.caption)

@@ -248,6 +248,8 @@ describe('a selected event', () => {
     await page.keyboard.press('k')
     const logs = page.locator('.logs')
     expect(await textOf(logs.locator('.entry.differs'))).toContain('lost command')
+    const sign = (box: Element) => getComputedStyle(box, '::before').content
+    expect(await logs.locator('.entry.differs').evaluate(sign)).toContain('≠')
     const leaderHead = logs.locator('tbody th', { hasText: 'leader' })
     expect(await textOf(leaderHead)).toMatch(/^S4 leader/)
     expect(await logs.locator('.pointer.next').count()).toBe(4)
