@@ -7,6 +7,7 @@ import { loadedPart, type Part } from '../src/sim/part.ts'
 import { Playback } from '../src/sim/playback.ts'
 import { PlaygroundSimulation } from '../src/sim/simulation.ts'
 import { healingActions } from '../src/view/shortcuts.ts'
+import { HARMS } from './harms.ts'
 import './parts.ts'
 
 const SERVER_COUNTS = [3, 5, 4]
@@ -57,13 +58,19 @@ function withLab(partNumber: number, lab: Part['lab']): Part {
   return { ...loadedPart(partNumber), lab, variantLabel: 'with the bug' }
 }
 
-/** The invariant that the buggy part violates, if the original passes the same run. */
+/**
+ * The invariant that the buggy part violates, if the original passes the same run, and
+ * the run shows any harm that a chapter promises.
+ */
 async function findViolation(part: Part, recording: Recording): Promise<string | null> {
   const playback = new Playback(recording, part)
   const lastActionAt = Math.max(0, ...recording.actions.map(({ at }) => at))
   await playback.goTo(lastActionAt + SETTLE_MS)
-  const { simulation, modifiedRun } = playback
-  return simulation.violation ? null : (modifiedRun?.violation?.invariant ?? null)
+  const { simulation, subject } = playback
+  const showsHarm = HARMS[recording.mistake ?? '']?.(subject) ?? true
+  return simulation.violation || !showsHarm
+    ? null
+    : (subject.violation?.invariant ?? null)
 }
 
 async function generateRun(

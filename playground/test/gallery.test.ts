@@ -24,6 +24,7 @@ import { Playback } from '../src/sim/playback.ts'
 import runs from '../src/sim/runs.json' with { type: 'json' }
 import { decodeTrace, encodeTrace } from '../src/sim/trace-codec.ts'
 import { invariantViolatedBy } from './find-run.ts'
+import { HARMS } from './harms.ts'
 import './parts.ts'
 
 type Cases = Partial<Record<string, FailingCase>>
@@ -116,26 +117,6 @@ test.each(['figure-8', 'rename-not-synced', 'learners-counted'])(
   },
 )
 
-const LOST_ENTRY = /^Leader Completeness: .* without entry \d+, which was committed/
-const TWO_LEADERS = /^Election Safety: .* were both elected leader/
-const LOST_VOTE = /^One Vote per Term: .* then changed its vote to null/
-
-/** What a chapter says will go wrong in each run that it links to. */
-const HARMS = {
-  'same-timeout':
-    /^Availability: .* on a leader:( server \d is Candidate in term \d+;?)+$/,
-  'stale-vote-replies': TWO_LEADERS,
-  'half-is-enough': TWO_LEADERS,
-  'vote-forgotten': LOST_VOTE,
-  'truncate-always': /^State Machine Safety: .* removed entry \d+, which it had already/,
-  'log-by-length': LOST_ENTRY,
-  'figure-8': LOST_ENTRY,
-  'reply-before-sync': LOST_ENTRY,
-  'vote-not-saved': LOST_VOTE,
-  'no-entry-at-start':
-    /^Linearizability: .*extended with\n.* get \w+ → \{"value":null\}/s,
-}
-
 test('every run that a chapter links to has an expected harm', () => {
   const linked = markdownFiles(ROOT).flatMap(
     (file) =>
@@ -148,10 +129,20 @@ test.for(Object.entries(HARMS))(
   'the run of %s shows the harm that its chapter describes',
   async ([name, harm]) => {
     const playback = await playToViolation(name)
-    expect(playback.modifiedRun?.violation?.message).toMatch(harm)
+    expect(harm(playback.subject), playback.subject.violation?.message).toBe(true)
     expect(playback.simulation.violation).toBeNull()
   },
 )
+
+test('a run that violates the invariant without the harm is out of date', async () => {
+  const bug = findBug('truncate-always')
+  const lab = await loadPart(await compileWithBug(findGalleryBug(bug.name)))
+  // The follower deletes its entry, and stores the same one again.
+  const run = `part=2&servers=3&seed=57&mistake=${bug.name}&do=270,pause,0;490,timeout,1;710,submit,1,c;980,resume,0`
+  const unnamed = run.replace(`&mistake=${bug.name}`, '')
+  expect(await invariantViolatedBy(unnamed, lab)).toBe('State Machine Safety')
+  expect(await invariantViolatedBy(run, lab)).toBeNull()
+})
 
 async function playToViolation(name: string): Promise<Playback> {
   const bug = findBug(name)

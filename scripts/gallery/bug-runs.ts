@@ -4,9 +4,10 @@
  *
  *     npm run mistake-runs -- [--seconds N] [--check] [name…]
  *
- * A run that still shows its violation is kept. Otherwise we search for one that violates
- * the same invariant, for up to N seconds (default: 12) in the playground, and then with
- * the explorer. With --check, it only reports the runs that are out of date.
+ * A run that still shows its violation, and any harm in playground/test/harms.ts, is kept.
+ * Otherwise we search for one that does, for up to N seconds (default: 12) in the
+ * playground, and then with the explorer. With --check, it only reports the runs that are
+ * out of date.
  */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
