@@ -11,11 +11,11 @@ import { WorkerServer } from '../src/own/worker-server.ts'
 import { LinkError } from '../src/sim/link.ts'
 import { loadedPart, PART_NUMBERS } from '../src/sim/part.ts'
 import { Playback } from '../src/sim/playback.ts'
-import type { RemotePart } from '../src/sim/remote-part.ts'
+import { type RemotePart, WorkerLoadError } from '../src/sim/remote-part.ts'
 import { testEachPart } from './each-part.ts'
 
 /** A fake worker on this thread. Messages are cloned, as they are between threads. */
-function inProcessPort(): WorkerPort {
+function inProcessPort(download = Promise.resolve()): WorkerPort {
   const server = new WorkerServer(
     (reply: WorkerReply) => {
       const data = structuredClone(reply)
@@ -34,6 +34,10 @@ function inProcessPort(): WorkerPort {
       void server.handle(structuredClone(request)),
     terminate: () => {},
   }
+  download.then(
+    () => port.onmessage?.({ data: { kind: 'works' } }),
+    () => port.onerror?.({}),
+  )
   return port
 }
 
@@ -189,6 +193,28 @@ test('an infinite loop is stopped, and the next run gets a new worker', async ()
   await playback.goTo(1_000)
   expect(playback.modifiedRun?.violation).toBeNull()
   expect(openCount).toBe(2)
+})
+
+test('a slow download does not count toward the time limit', async () => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
+  onTestFinished(() => void vi.useRealTimers())
+  const download = new Promise<void>((resolve) => setTimeout(resolve, 60_000))
+  const { edited } = await editedPart(1, '', '', () => inProcessPort(download))
+  const run = edited.begin({ part: 1, ...BASE_RECORDING })
+  await vi.advanceTimersByTimeAsync(60_000)
+  await run.runTo(1_000)
+  expect(run).toMatchObject({ violation: null, now: 1_000 })
+})
+
+test('a failed download is not a violation, and can be retried', async () => {
+  const openPort = vi
+    .fn(inProcessPort)
+    .mockImplementationOnce(() => inProcessPort(Promise.reject()))
+  const { edited, worker } = await editedPart(1, '', '', openPort)
+  const run = edited.begin({ part: 1, ...BASE_RECORDING })
+  await expect(run.runTo(1_000)).rejects.toThrow(WorkerLoadError)
+  expect(run.violation).toBeNull()
+  expect(await worker.check()).toBeNull()
 })
 
 test('a code change round-trips through a link', async () => {

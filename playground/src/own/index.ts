@@ -51,10 +51,11 @@ export async function decodeChange(packed: string, part: number): Promise<CodeCh
 
 /** The part with a change, run in a worker. */
 export interface EditedPart extends RemotePart {
-  /** @returns the load error, or null if the code loads. */
-  check(): Promise<LoadProblem | null>
+  /** The load error, or null if the code loads. */
+  readonly problem: LoadProblem | null
 }
 
+/** @throws if a download fails. */
 export async function createEditedPart(change: CodeChange): Promise<EditedPart> {
   const { file } = change
   const original = loadedPart(change.part)
@@ -64,7 +65,7 @@ export async function createEditedPart(change: CodeChange): Promise<EditedPart> 
     sources: original.sources.map((source) => (source.file === file ? change : source)),
     variantLabel: 'with your change',
     begin: (setup) => new RemoteRun(setup, edited, worker),
-    check: () => worker.check(),
+    problem: await worker.check(),
     close: () => worker.close(),
   }
   return edited

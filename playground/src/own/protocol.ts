@@ -18,7 +18,7 @@ export type WorkerRequest =
   | { readonly do: 'search'; readonly task: ModelCheckTask }
 
 export type WorkerReply =
-  /** A keepalive: the run is still making progress. */
+  /** A keepalive: the worker has started, or its run is still making progress. */
   | { readonly kind: 'works' }
   | { readonly kind: 'loaded'; readonly problem: LoadProblem | null }
   | { readonly kind: 'searched'; readonly report: ModelCheckReport }

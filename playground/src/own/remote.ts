@@ -3,6 +3,7 @@ import type { ModelCheckReport, ModelCheckTask } from 'tools/model-check/task'
 import { InvariantViolation } from 'tools/simulator/invariants/invariant'
 import { type Action, type ClusterSetup, MAX_TIME_MS } from '../sim/action.ts'
 import type { Part } from '../sim/part.ts'
+import { WorkerLoadError } from '../sim/remote-part.ts'
 import type { ClientRequest as Asked, PlayEvent, Run } from '../sim/simulation.ts'
 import type {
   LoadProblem,
@@ -57,10 +58,10 @@ export class WorkerClient {
     return result.kind === 'failed' ? result.text : TIMEOUT_MESSAGE
   }
 
-  /** Sends one request at a time. The promise never rejects. */
+  /** Sends one request at a time. @throws WorkerLoadError */
   call(request: WorkerRequest): Promise<WorkerResult> {
     const result = this.queueTail.then(() => this.sendWithReload(request))
-    this.queueTail = result
+    this.queueTail = result.catch(() => {})
     return result
   }
 
@@ -77,9 +78,21 @@ export class WorkerClient {
     return this.send(request)
   }
 
-  private send(request: WorkerRequest): Promise<WorkerResult> {
-    this.port ??= this.openPort()
-    const { port } = this
+  /** Has no time limit, because a slow download says nothing about the user's code. */
+  private open(): Promise<WorkerPort> {
+    const port = this.openPort()
+    this.port = port
+    return new Promise((resolve, reject) => {
+      port.onmessage = () => resolve(port)
+      port.onerror = ({ message = 'the worker could not be downloaded' }) => {
+        this.close()
+        reject(new WorkerLoadError(message))
+      }
+    })
+  }
+
+  private async send(request: WorkerRequest): Promise<WorkerResult> {
+    const port = this.port ?? (await this.open())
     return new Promise((resolve) => {
       const settle = (result: WorkerResult) => {
         clearTimeout(timer)

@@ -1,5 +1,5 @@
 /** A sandbox for the user's code: it has no outside access and can be terminated. */
-import type { WorkerRequest } from './protocol.ts'
+import type { WorkerReply, WorkerRequest } from './protocol.ts'
 import { WorkerServer } from './worker-server.ts'
 
 const scope = globalThis as unknown as Record<string, unknown> & {
@@ -56,6 +56,7 @@ let queueTail = Promise.resolve()
 scope.onmessage = ({ data }) => {
   queueTail = queueTail.then(() => server.handle(data))
 }
+reply({ kind: 'works' } satisfies WorkerReply)
 
 /** Walks the prototype chain too, since some of these properties are inherited. */
 function disableProperty(owner: object, name: string): void {

@@ -10,6 +10,9 @@ export interface RemotePart extends Part {
   readonly close: () => void
 }
 
+/** The worker never started, so none of the user's code has run in it. */
+export class WorkerLoadError extends Error {}
+
 export function startRun(setup: ClusterSetup, part: Part | RemotePart): Run {
   return 'begin' in part ? part.begin(setup) : new PlaygroundSimulation(setup, part)
 }

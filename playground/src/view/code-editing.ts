@@ -113,9 +113,8 @@ export class CodeEditing {
       this.actions.leave()
       return null
     }
-    const edited = await createEditedPart(change)
-    const problem = await edited.check()
-    edited.close()
+    const { problem, close } = await createEditedPart(change)
+    close()
     if (!problem) this.actions.show(this.toVariant(change))
     return problem
   }
