@@ -24,7 +24,7 @@ export const REPLICATION_FIGURES: readonly Figure[] = [
   {
     name: 'own-entry',
     height: 252,
-    title: 'An old entry commits along with one from the leader’s own term',
+    title: 'An entry from the leader’s own term moves the commit index past an old one',
     draw: commitWithCurrentTerm,
   },
   {
@@ -205,8 +205,8 @@ function commitWithCurrentTerm(): string[] {
   const y1: [number, string] = [2, 'y=1']
   const moments: [number, [number, string][][], string, string][] = [
     [1, [[x1], [x1], [x1]], 'server 1 leads term 1,', 'then is partitioned'],
-    [2, [[x1], [x1], [x1]], 'server 2 leads term 2:', 'nothing is committed'],
-    [2, [[x1, y1], [x1], [x1, y1]], 'it appends y=1:', 'both are committed'],
+    [2, [[x1], [x1], [x1]], 'server 2 leads term 2:', 'commitIndex stays 0'],
+    [2, [[x1, y1], [x1], [x1, y1]], 'it appends y=1:', 'commitIndex is 2'],
   ]
   const out = [0, 1, 2].map((id) =>
     label(24, 67 + id * 48, `server ${id}`, 'small', 'start'),
