@@ -1,6 +1,6 @@
 /**
  * What the search box indexes, and how it ranks it. A glossary term leads to the section
- * that teaches it and to its definition. Prose outranks source files.
+ * that teaches it and to its definition. Prose outranks source files and the gallery.
  */
 import { readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
@@ -46,9 +46,10 @@ export const miniSearch: NonNullable<DefaultTheme.LocalSearchOptions['miniSearch
       return words.length > 1 ? [...words, words.join('')] : words
     },
     boost: { keywords: 16, title: 4, text: 2, titles: 1 },
-    // A glossary entry is so short that it would otherwise outscore its chapter.
     boostDocument: (id) => {
-      if (/\/source\/[^/]+$/.test(id)) return 0.2
+      // The gallery's long sections contain most of the words of any question.
+      if (/\/source\/[^/]+$/.test(id) || id.includes('/gallery.html#')) return 0.2
+      // A glossary entry is so short that it would otherwise outscore its chapter.
       return id.includes('/glossary.html') ? 0.5 : 1
     },
   },
