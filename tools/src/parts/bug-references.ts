@@ -12,7 +12,6 @@ const REPOSITORIES: Readonly<Record<string, string>> = {
   LogCabin: 'logcabin/logcabin',
   Cockroach: 'cockroachdb/cockroach',
   'sofa-jraft': 'sofastack/sofa-jraft',
-  Iggy: 'apache/iggy',
   Atomix: 'atomix/atomix',
   Camunda: 'camunda/camunda',
   NuRaft: 'eBay/NuRaft',
