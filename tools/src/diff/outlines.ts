@@ -517,7 +517,7 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
           'later entries are `kept`, because the leader may be counting on them.',
         central: { 'raft.ts': 'installSnapshot install', 'snapshots.ts': 'receive' },
         rest: {
-          'raft.ts': 'noteSnapshot hearLeader appendEntries becomeFollower',
+          'raft.ts': 'noteSnapshot hearLeader appendEntries becomeFollower submit',
           'snapshots.ts': 'install',
         },
       },
