@@ -168,9 +168,9 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         chapter: 'Handling replies',
         sentence:
           'A late rejection could cause a needless resend, and a lost batch would ' +
-          'block its follower forever. So the leader ignores a rejection unless the ' +
-          '`awaited` batch is still in flight. To find a lost batch, it sends an ' +
-          'empty request, which the follower rejects.',
+          'block its follower forever. So the leader ignores a rejection if the batch ' +
+          'in flight is no longer the `awaited` one. To find a lost batch, it sends ' +
+          'an empty request, which the follower rejects.',
         central: { 'raft.ts': 'onAppendReply onAccepted onRejected' },
         rest: { 'raft.ts': 'sendAppendEntries' },
       },
@@ -180,7 +180,7 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         sentence:
           'Backing up one entry per round trip is too slow after a long conflict. So ' +
           'the follower names the conflicting term, in `conflictAt`. The leader skips ' +
-          'that whole term, in `backtrackIndex`.',
+          "all of that term's conflicting entries at once, in `backtrackIndex`.",
         central: { 'raft.ts': 'conflictAt backtrackIndex' },
         rest: {
           'messages.ts': 'AppendEntriesReply',
@@ -263,8 +263,8 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         chapter: 'Stale reads',
         sentence:
           'A deposed leader may not know it, so reading its own store, as `readStale` ' +
-          'does, can return old values. So even a read goes to `submit`. A leader ' +
-          "can't commit it after a quorum has moved to a newer term.",
+          'does, can return old values. So even a read goes to `submit`. If a quorum ' +
+          "had already moved to a newer term, the old leader can't commit it.",
         central: { 'service.ts': 'request readStale' },
       },
       {
@@ -301,7 +301,7 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         sentence:
           'Cached responses would pile up forever. So each write says which responses ' +
           'its client has received (`acknowledged`), and servers drop those. In case ' +
-          'a client never says, they also keep only the last `window` of them.',
+          'a client never says, a session also holds at most `window` responses.',
         central: {
           'sessions.ts': 'acknowledge executeOnce',
           'client-session.ts': 'acknowledged',
@@ -549,8 +549,8 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Keep configurations in the log',
         chapter: 'When a configuration takes effect',
         sentence:
-          'A leader can tell which servers store an entry, but not which ones know ' +
-          'that it has committed. So a server uses the `latest` member list, or ' +
+          'A commit proves that a quorum stores an entry, but not that they know it ' +
+          'has committed. So a server uses the `latest` member list, or ' +
           "configuration, in its log at once, and falls back if it's overwritten. By " +
           'the time that entry commits, a quorum has already switched.',
         central: { 'configuration.ts': 'replaceFrom latest', 'raft.ts': 'replaceFrom' },
@@ -662,8 +662,8 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         sentence:
           'An isolated server keeps raising its term, and deposes a healthy leader ' +
           'when it returns. So a server first asks whether it could win, with a ' +
-          '`preVote` that changes nothing on the voters. It raises its term only if a ' +
-          'quorum says yes.',
+          '`preVote` that changes nothing on the voters. If a quorum says yes, it ' +
+          'starts the real election.',
         central: { 'raft.ts': 'startPreVote preVote countVotes' },
         rest: {
           'messages.ts': 'Peer',
