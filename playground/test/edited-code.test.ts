@@ -31,7 +31,7 @@ function inProcessPort(download = Promise.resolve()): WorkerPort {
     onmessage: null,
     onerror: null,
     postMessage: (request: WorkerRequest) =>
-      void server.handle(structuredClone(request)),
+      void download.then(() => server.handle(structuredClone(request))),
     terminate: () => {},
   }
   download.then(
