@@ -264,7 +264,7 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         sentence:
           'A deposed leader may not know it, so reading its own store, as `readStale` ' +
           'does, can return old values. So even a read goes to `submit`. If a quorum ' +
-          "had already moved to a newer term, the old leader can't commit it.",
+          "was already in a newer term, the read can't commit in the old one.",
         central: { 'service.ts': 'request readStale' },
       },
       {
