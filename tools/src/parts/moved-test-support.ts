@@ -100,6 +100,12 @@ const MOVED_MODULES: Readonly<Record<string, MovedModule>> = {
   },
 }
 
+/** What `support/old-exercises.ts` returned for a part's own code. Copied tests import it. */
+const NO_EXEMPTIONS = `const never = () => false
+  export { never as predatesCustomRequests, never as predatesDisconnectedAt,
+    never as predatesFingerprints, never as predatesLeaseLimit,
+    never as predatesPromotionGuard }`
+
 /** Marks the ID of a module that has no file, by Rollup's convention. */
 const VIRTUAL_PREFIX = '\0moved:'
 
@@ -143,6 +149,8 @@ function oldRootLine(path: string): string | null {
 
 /** @returns the code to load, or null unless a module has moved away from this path. */
 function forwarderAt(path: string): string | null {
+  if (path.endsWith('/test/support/old-exercises.ts') && !existsSync(path))
+    return NO_EXEMPTIONS
   const { dir, base } = posix.parse(path)
   const moved = MOVED_MODULES[base]
   if (!moved || !dir.endsWith('/test') || existsSync(path)) return null
