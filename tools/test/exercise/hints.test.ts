@@ -70,6 +70,15 @@ test.each([
   },
 )
 
+test.each([
+  ['part2', 'advanceCommitIndex', 'a leader sends missing entries', 'Committing'],
+  ['part6', 'install', 'a superseded snapshot', 'Crash safety'],
+])('%s, %s: “%s” can lead to “%s”', { tags: 'slow' }, (part, method, test, chapter) => {
+  const message = 'the record (after 9, term 1) is out of sequence'
+  const error = { name: 'StorageError', message, diff: '+   "leaderCommit": 2,' }
+  expect(hintFor(part, [method], test, { error })?.read?.chapter).toBe(chapter)
+})
+
 test('of several suspects, the one with a hint leads, and the rest are listed', () => {
   const suspects = ['startElection', 'onVoteReply']
   expect(hintFor('part1', suspects, 'a duplicated vote counts once')).toMatchObject({
