@@ -16,7 +16,7 @@ import type { TracedFailure } from './failure.ts'
 interface Diagnosed {
   readonly failure: TracedFailure | null
   /** Type errors and warnings, as paragraphs. */
-  readonly diagnoses: readonly string[]
+  readonly diagnoses: string[]
 }
 
 export async function diagnoseSubmission(
@@ -63,7 +63,7 @@ function blameEscape(
   escapes: readonly Escape[],
   { folder, name }: LearnerCode,
 ): TracedFailure {
-  const { file, line, method, problem, fix, heading } = cause
+  const { file, line, method, problem, fix, heading, isDeferring } = cause
   const sameFix = escapes.filter((each) => each !== cause && each.fix === fix)
   const locations = sameFix.map((each) => `${each.file}:${each.line}`).join(', ')
   const details = [
@@ -71,6 +71,10 @@ function blameEscape(
     fix,
     locations && `The same goes for ${locations}.`,
     failure.test && `The first test to fail is “${failure.test}”.`,
+    // A timestamp or a random number may have nothing to do with the failure.
+    ...(isDeferring
+      ? []
+      : ["If that line isn't the cause:", failure.why, failure.details]),
   ]
   return {
     ...failure,
