@@ -169,7 +169,7 @@ export class Explorer {
         signal: controller.signal,
       })
       if ('problem' in result) throw new UsageError(result.problem)
-      if (result.hasLogged) noteMutedCall()
+      result.mutedCalls?.forEach(noteMutedCall)
       return { result, stuckAt: null }
     } catch (error) {
       const isOutOfMemory =

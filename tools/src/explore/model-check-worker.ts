@@ -1,7 +1,7 @@
 /** The model checker's worker thread. It can be terminated at any time. */
 
 import { parentPort, workerData } from 'node:worker_threads'
-import { muteConsole } from '../cli/mute-console.ts'
+import { type MutedCall, muteConsole } from '../cli/mute-console.ts'
 import {
   type ModelCheckProgress,
   type ModelCheckReport,
@@ -22,11 +22,11 @@ export type ModelCheckMessage =
   | { readonly progress: ModelCheckProgress }
   | { readonly report: ModelCheckReport }
   | { readonly problem: string }
-  | { readonly hasLogged: true }
+  | { readonly mutedCall: MutedCall }
 
 const post = (message: ModelCheckMessage) => parentPort?.postMessage(message)
 
-muteConsole(() => post({ hasLogged: true }))
+muteConsole((mutedCall) => post({ mutedCall }))
 const { code, task } = workerData as ModelCheckJob
 try {
   const report = search(

@@ -1,5 +1,5 @@
 import { isSystemError } from '../cli/exit.ts'
-import { muteConsole } from '../cli/mute-console.ts'
+import { type MutedCall, muteConsole } from '../cli/mute-console.ts'
 import { countAborts } from '../diagnose/guard.ts'
 import { releaseConsole, sendConsoleToStderr } from '../diagnose/learner-log.ts'
 import { takeCoverage } from '../simulator/coverage.ts'
@@ -46,24 +46,22 @@ export interface Tally {
   readonly found: readonly FailingSeed[]
   /** How often each coverage goal was reached, by name. */
   readonly reached: Readonly<Record<string, number>>
-  /** In a worker's reply, whether the part has called the muted console. */
-  readonly hasLogged?: boolean
+  /** In a worker's reply, the part's first calls to the muted console. */
+  readonly mutedCalls?: readonly MutedCall[]
 }
 
 let cachedPart: { code: string; part: Part } | null = null
-let hasLogged = false
+const mutedCalls: MutedCall[] = []
 
 // Watch for the worker's whole lifetime, since real timers can fire between batches.
 watchUncaughtErrors()
-muteConsole(() => {
-  hasLogged = true
-})
+muteConsole((call) => mutedCalls.push(call))
 
 /** Runs a batch of seeds, stopping at the first failure unless `keepGoing` is set. */
 export default async function runBatch(batch: Batch): Promise<Tally | SystemFailure> {
   if (batch.isReplay) sendConsoleToStderr()
   try {
-    return { ...(await reusingTempDirectories(() => runSeeds(batch))), hasLogged }
+    return { ...(await reusingTempDirectories(() => runSeeds(batch))), mutedCalls }
   } catch (error) {
     // Send a string, because only an error's message survives the thread boundary.
     if (isSystemError(error)) return { problem: `system error: ${error.message}` }

@@ -2,7 +2,7 @@ import { resolve } from 'node:path'
 import { redirectTempDir } from '../cli/cleanup.ts'
 import { createProgram } from '../cli/command.ts'
 import { EXIT_USAGE, runMain, UsageError } from '../cli/exit.ts'
-import { MUTED_CONSOLE_NOTE, muteConsole } from '../cli/mute-console.ts'
+import { describeMutedCall, muteConsole } from '../cli/mute-console.ts'
 import {
   colorize,
   colorizeDiff,
@@ -155,7 +155,7 @@ async function runCommand(
     throw new UsageError('specify either one bug name or --all')
   }
   redirectTempDir('raft-explore-')
-  muteConsole(() => printError(MUTED_CONSOLE_NOTE))
+  muteConsole((call) => printError(describeMutedCall(call)))
   const explorer = await Explorer.create(options.jobs)
   try {
     if (name === undefined) return await runAll(explorer, options)

@@ -8,7 +8,7 @@ import { writeFileAtomic } from '../cli/atomic-write.ts'
 import { assertPathSupported } from '../cli/checkout-path.ts'
 import { createProgram, integerOption } from '../cli/command.ts'
 import { runMain, UsageError } from '../cli/exit.ts'
-import { MUTED_CONSOLE_NOTE } from '../cli/mute-console.ts'
+import { describeMutedCall } from '../cli/mute-console.ts'
 import { openPage } from '../cli/open.ts'
 import { printError, printLine, printVerbatim } from '../cli/print.ts'
 import { showProgress } from '../cli/progress.ts'
@@ -123,7 +123,7 @@ async function gradeOnce(
     scenarioSeeds: SCENARIO_SEEDS,
     outDir,
     counterexampleSeeds: options.watch ? WATCH_SEEDS : COUNTEREXAMPLE_SEEDS,
-    onMutedOutput: () => printError(MUTED_CONSOLE_NOTE),
+    onMutedOutput: (call) => printError(describeMutedCall(call)),
     onResult: (failure) => rememberFailure(name, failure),
     ...(runner && { runner }),
   }

@@ -7,7 +7,9 @@ import { clearRunaway } from '../diagnose/runaway.ts'
 import { guardTests } from '../diagnose/test-setup.ts'
 import { randomStreams } from '../simulator/random.ts'
 
-muteConsole(() => appendFileSync(process.env.RAFT_GRADE_LOGGED ?? '', ''))
+muteConsole((call) =>
+  appendFileSync(process.env.RAFT_GRADE_LOGGED ?? '', `${JSON.stringify(call)}\n`),
+)
 guardTests()
 
 beforeEach(({ task }) => {

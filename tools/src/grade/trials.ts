@@ -1,5 +1,6 @@
 /** Runs a student's code, with the solution in place of its stubs and chosen methods. */
 
+import type { MutedCall } from '../cli/mute-console.ts'
 import type { ExerciseLocation } from '../exercise/added-code.ts'
 import type { ExercisePlan } from '../exercise/plan.ts'
 import { type FileOverride, SolutionPatcher } from '../exercise/solution-patcher.ts'
@@ -20,7 +21,8 @@ export class Trials {
   readonly location: ExerciseLocation & { readonly outDir: string }
   /** Called with the size of each batch of schedules that a search finishes. */
   onProgress: ((schedules: number) => void) | undefined
-  hasLogged = false
+  /** The first call of each kind to the muted console. */
+  readonly mutedCalls = new Map<MutedCall['kind'], MutedCall>()
   private readonly plan: ExercisePlan
   private readonly patcher: SolutionPatcher | null
   private runner: SubmissionRunner | null
@@ -132,7 +134,8 @@ export class Trials {
     await this.load()
     const runner = this.runner as SubmissionRunner
     const reply = await runner.send(request, this.onProgress)
-    this.hasLogged ||= runner.hasLogged
+    for (const call of runner.mutedCalls)
+      if (!this.mutedCalls.has(call.kind)) this.mutedCalls.set(call.kind, call)
     if (reply.kind === 'stopped') {
       this.close()
       const limitS = reply.failed.length === 0 ? RETRY_CPU_LIMIT_S : Infinity

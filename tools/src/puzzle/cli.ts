@@ -1,6 +1,6 @@
 import { redirectTempDir } from '../cli/cleanup.ts'
 import { runMain, UsageError } from '../cli/exit.ts'
-import { MUTED_CONSOLE_NOTE, muteConsole } from '../cli/mute-console.ts'
+import { describeMutedCall, muteConsole } from '../cli/mute-console.ts'
 import { openPage } from '../cli/open.ts'
 import { printError, printLine, printVerbatim } from '../cli/print.ts'
 import { ROOT } from '../cli/root.ts'
@@ -29,7 +29,7 @@ process.exitCode = await runMain(main)
 async function main(): Promise<number> {
   const options = puzzleCommand().parse().opts<PuzzleOptions>()
   redirectTempDir('raft-puzzle-')
-  muteConsole(() => printError(MUTED_CONSOLE_NOTE))
+  muteConsole((call) => printError(describeMutedCall(call)))
   if (options.reset) return runReset(options)
   if (options.list) return listPuzzles(options)
   if (options.hint) return showHint(options)

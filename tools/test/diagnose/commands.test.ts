@@ -110,11 +110,13 @@ test('console output appears among the events of its server', async () => {
 test('a search hides console output, but a replay and a timeline keep it', async () => {
   const header = quote('part1', 'export interface ConsensusModuleOptions {')
   repo.change(RAFT_FILE, ["+import { log } from 'node:console'", ` ${header}`])
-  injectCode("log('won', 'with'); console.table([1]); this.currentTerm = 0")
+  const asserts = "for (const n of [1, 2, 3]) console.assert(n < 2, 'check %d', n)"
+  injectCode(`log('won', 'with'); console.table([1]); ${asserts}; this.currentTerm = 0`)
   for (const flags of ['--seeds 3', '--model-check']) {
     const { output } = await run(EXPLORE.replace('--seeds 1', flags))
     expect(output).not.toMatch(/won with|promises/)
     expect(output.match(/console output is hidden/g)).toHaveLength(1)
+    expect(output.match(/check \d/g)).toEqual(['check 2'])
     const log = new URL(`${/file:.*(?=\.html$)/m.exec(output)}.log`)
     expect(readFileSync(log, 'utf8')).toContain('won with')
   }

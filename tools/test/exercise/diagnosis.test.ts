@@ -75,3 +75,13 @@ test('harmless lines do not hide a typo', SLOW, async () => {
     expect.stringMatching(/^warning: .*sleep uses setTimeout/),
   ])
 })
+
+test('a timestamp hides neither a double vote nor an assertion', SLOW, async () => {
+  const { failure } = await gradeWith([
+    quote('part1', '(this.votedFor === null || this.votedFor === args.candidateId)'),
+    "true; const at = new Date(); console.assert(!at, 'mine')",
+  ])
+  expect(failure?.why).toContain('requestVote uses new Date')
+  expect(failure?.details).toMatch(/^requestVote: .*one vote per term/m)
+  expect(onMutedOutput.mock.calls).toEqual([[{ kind: 'assertion', message: 'mine' }]])
+})
