@@ -5,10 +5,9 @@ import {
   ALMOST_TIMEOUT_MS,
   entriesOf,
   heartbeat,
-  POLL_MS,
+  REST_OF_TIMEOUT_MS,
   startServer,
   startServerWith,
-  TICK_MS,
   timeOut,
   vote,
 } from './support/rules-setup.ts'
@@ -55,7 +54,7 @@ testEachRequest('%s delays an election, unless it is stale (5.2)', (send, label)
     expect(server.report(), label).toMatchObject({ role: 'Follower', term: 2 })
   }
   send(server, 1)
-  clock.advance(TICK_MS + POLL_MS)
+  clock.advance(REST_OF_TIMEOUT_MS)
   expect(server.report().role, `${label}, from an earlier term`).toBe('Candidate')
 })
 

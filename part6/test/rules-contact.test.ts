@@ -5,11 +5,10 @@ import {
   ALMOST_TIMEOUT_MS,
   entriesOf,
   heartbeat,
-  POLL_MS,
+  REST_OF_TIMEOUT_MS,
   snapshotChunk,
   startServer,
   startServerWith,
-  TICK_MS,
   timeOut,
   vote,
 } from './support/rules-setup.ts'
@@ -67,7 +66,7 @@ testEachRequest('%s delays an election, unless it is stale (5.2)', (send, label)
     expect(server.report(), label).toMatchObject({ role: 'Follower', term: 2 })
   }
   send(server, 1)
-  clock.advance(TICK_MS + POLL_MS)
+  clock.advance(REST_OF_TIMEOUT_MS)
   expect(server.report().role, `${label}, from an earlier term`).toBe('Candidate')
 })
 

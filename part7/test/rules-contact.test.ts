@@ -6,11 +6,10 @@ import {
   ALMOST_TIMEOUT_MS,
   entriesOf,
   heartbeat,
-  POLL_MS,
+  REST_OF_TIMEOUT_MS,
   snapshotChunk,
   startLeader,
   startServer,
-  TICK_MS,
   TIMEOUT_MS,
   timeOut,
   vote,
@@ -69,7 +68,7 @@ testEachRequest('%s delays an election, unless it is stale (5.2)', (send, label)
     expect(server.report(), label).toMatchObject({ role: 'Follower', term: 2 })
   }
   send(server, 1)
-  clock.advance(TICK_MS + POLL_MS)
+  clock.advance(REST_OF_TIMEOUT_MS)
   expect(server.report().role, `${label}, from an earlier term`).toBe('Candidate')
 })
 

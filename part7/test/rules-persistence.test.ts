@@ -1,5 +1,5 @@
 /** Single-server tests for what must be persisted, and when (thesis §3.8, §10.2.1). */
-import { referenceOnly } from 'tools/harness'
+import { POLL_MS, referenceOnly } from 'tools/harness'
 import { expect, test, vi } from 'vitest'
 import { EMPTY_CONFIGURATION } from '../src/configuration.ts'
 import type { LogEntry } from '../src/raft.ts'
@@ -8,7 +8,6 @@ import {
   afterCrash,
   entriesOf,
   heartbeat,
-  POLL_MS,
   startLeader,
   startServer,
   timeOut,

@@ -1,4 +1,5 @@
 /** Shared setup for the rules tests, which drive one server and play its peers. */
+import { POLL_MS, TICK_MS } from 'tools/harness'
 import { silentLogger, VirtualClock } from 'tools/simulator'
 import { expect } from 'vitest'
 import type {
@@ -185,12 +186,11 @@ export function unstartedServer() {
 
 /** The shortest election timeout. Unless a test says otherwise, all are about this long. */
 export const TIMEOUT_MS = 150
-/** A server that polls its deadline notices a timeout up to this much later. */
-export const POLL_MS = 60
-/** A server that counts ticks, as etcd does, times out up to one tick early. */
-export const TICK_MS = 25
 /** No server has timed out yet this long after a reset. */
 export const ALMOST_TIMEOUT_MS = TIMEOUT_MS - TICK_MS - 1
+/** Any server times out once in this long: after ALMOST_TIMEOUT_MS, or after a reset. */
+export const REST_OF_TIMEOUT_MS = TICK_MS + POLL_MS
+export const WHOLE_TIMEOUT_MS = TIMEOUT_MS + POLL_MS
 export const HEARTBEAT_MS = 50
 /** These tests count milliseconds, so they don't inherit the defaults in raft.ts. */
 export const TIMING = {
@@ -254,3 +254,6 @@ export function afterCrash(storage: MemoryStorage) {
   storage.crash(() => 0)
   return storage.load()
 }
+
+/** @deprecated Import these from tools/harness. */
+export { POLL_MS, TICK_MS }

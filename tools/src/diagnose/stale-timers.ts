@@ -42,6 +42,14 @@ export function staleTimerReport(): string | null {
   return report
 }
 
+/** Makes a run on the side, without forgetting the current one. */
+export function keepingStaleTimerReport<T>(run: () => T): T {
+  const current = { clock, report }
+  const result = run()
+  ;({ clock, report } = current)
+  return result
+}
+
 /**
  * @param site a `Site` as JSON.
  * @param owner the `this` of the code that sets the timer.

@@ -23,6 +23,8 @@ export class Trials {
   onProgress: ((schedules: number) => void) | undefined
   /** The first call of each kind to the muted console. */
   readonly mutedCalls = new Map<MutedCall['kind'], MutedCall>()
+  /** The tests that passed only because the code's CheckQuorum was excused. */
+  readonly excused = new Set<string>()
   private readonly plan: ExercisePlan
   private readonly patcher: SolutionPatcher | null
   private runner: SubmissionRunner | null
@@ -136,6 +138,7 @@ export class Trials {
     const reply = await runner.send(request, this.onProgress)
     for (const call of runner.mutedCalls)
       if (!this.mutedCalls.has(call.kind)) this.mutedCalls.set(call.kind, call)
+    if (reply.kind === 'ran') for (const name of reply.excused) this.excused.add(name)
     if (reply.kind === 'stopped') {
       this.close()
       const limitS = reply.failed.length === 0 ? RETRY_CPU_LIMIT_S : Infinity

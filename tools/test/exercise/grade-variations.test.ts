@@ -14,7 +14,7 @@ import { readVariation, variationNames } from './variations.ts'
 const SEEDS = process.env.EXERCISE_ALL
   ? { seeds: 1_000, scenarioSeeds: 10 }
   : { seeds: 20, scenarioSeeds: 1 }
-const SAMPLE_VARIATION = 'timer-reset-twice'
+const SAMPLE_VARIATION = 'check-quorum-early'
 
 function gradeCopy(part: string, folder: string): Promise<Grade> {
   const outDir = join(folder, 'out')
@@ -27,9 +27,11 @@ for (const name of variationNames()) {
     const { part, files } = readVariation(name)
     const folder = copySolution(part)
     for (const [path, text] of files) writeFileSync(join(folder, path), text)
-    const { failure, percent } = await gradeCopy(part, folder)
+    const { failure, percent, diagnoses = [] } = await gradeCopy(part, folder)
     expect(failure).toBeNull()
     expect(percent).toBe(100)
+    const isExcused = diagnoses.join().includes('keeps its followers')
+    expect(isExcused).toBe(name.startsWith('check-quorum') && part !== 'part7')
   })
 }
 
