@@ -13,6 +13,7 @@ import {
   type Token,
 } from './images.ts'
 import { alsoListenOnIpv4 } from './ipv4.ts'
+import { appendFontLicenses, LICENSES_FILE, workerLicenses } from './licenses.ts'
 import { findRepository, showCloneCommands } from './repository.ts'
 import { anchorGlossaryEntries, miniSearch } from './search.ts'
 import { sharedFiles } from './shared-files.ts'
@@ -27,6 +28,7 @@ const TITLE = 'Raft in TypeScript'
 const BASE = `/${process.env.DOCS_BASE ?? ''}/`.replace(/\/+/g, '/')
 
 const generatedPages = new GeneratedPages()
+const licenses = workerLicenses()
 const repository = findRepository(ROOT, process.env)
 
 export default defineConfig({
@@ -39,7 +41,10 @@ export default defineConfig({
   // Otherwise every page would inline the list of all pages.
   metaChunk: true,
   srcExclude: ['figures/**', 'public/**'],
-  buildEnd: ({ outDir }) => generatedPages.copyTo(outDir),
+  buildEnd: ({ outDir }) => {
+    generatedPages.copyTo(outDir)
+    appendFontLicenses(outDir)
+  },
   markdown: {
     // Generate the same heading anchors as a code host does.
     anchor: { slugify: headingAnchor },
@@ -74,6 +79,10 @@ export default defineConfig({
     search: { provider: 'local', options: { miniSearch } },
     outline: { level: [2, 3] },
     docFooter: { prev: 'Previous', next: 'Next' },
+    // The dev server bundles nothing, so it has no such file.
+    ...(process.argv.includes('build') && {
+      footer: { message: `<a href="${BASE}${LICENSES_FILE}">Third-party licenses</a>` },
+    }),
   },
   vite: {
     plugins: [
@@ -82,7 +91,9 @@ export default defineConfig({
       mistakes(),
       generatedPages.plugin(),
       alsoListenOnIpv4(),
+      licenses.inPage,
     ],
+    worker: { plugins: licenses.inWorker },
     // The dev server reloads the page whenever it meets a new dependency, so it looks for
     // them all at startup. Its scan follows imports, but not `new Worker()`.
     optimizeDeps: {
@@ -90,6 +101,7 @@ export default defineConfig({
     },
     // The parts' code is built as is: minified code would be a different program.
     build: {
+      license: { fileName: LICENSES_FILE },
       // The largest chunk is the search index, which loads on demand.
       chunkSizeWarningLimit: 2500,
       rollupOptions: {
