@@ -9,8 +9,15 @@ const PACKAGE_LIST = 'node_modules/.packages'
 const LOCATION = 'node_modules/.location'
 const WORKSPACE_FOLDER = /^(part\d+|tools|docs|playground)$/
 
+/** pnpm's error codes for a lockfile that no longer matches the workspace. */
+const OUTDATED_LOCKFILE = /ERR_PNPM_(OUTDATED_LOCKFILE|LOCKFILE_CONFIG_MISMATCH)/
+/** Its codes for one that is missing or corrupt, as after a merge conflict. */
+const BROKEN_LOCKFILE = /ERR_PNPM_(NO_LOCKFILE|BROKEN_LOCKFILE|LOCKFILE_MISSING_DEP)/
+
 const PNPM_OPTIONS = [
-  '--frozen-lockfile',
+  // Otherwise `npm run -s` would hide the errors, from the reader and from us.
+  '--loglevel=info',
+  '--reporter=append-only',
   // Skips building the package, which a clone doesn't need.
   '--ignore-scripts',
   // It installs the whole workspace anyway, but with this it doesn't list the packages.
@@ -28,8 +35,11 @@ const PNPM_OPTIONS = [
  * @returns {Promise<void>}
  */
 async function install(root, location) {
+  /** @param {string} name */
   const has = (name) => fs.existsSync(join(root, name))
+  /** @param {string} name */
   const read = (name) => (has(name) ? fs.readFileSync(join(root, name), 'utf8') : '')
+  /** @type {(name: string, text: string) => void} */
   const write = (name, text) => fs.writeFileSync(join(root, name), text)
 
   // Tests symlink node_modules from another checkout. Leave those packages alone.
@@ -37,7 +47,8 @@ async function install(root, location) {
   if (stats?.isSymbolicLink()) return
   // This is also true of a clone that Windows and WSL use in turn.
   const hasMoved = read(LOCATION) !== location
-  const isLocked = read('pnpm-lock.yaml') === read('node_modules/.pnpm/lock.yaml')
+  const lockfile = read('pnpm-lock.yaml')
+  const isLocked = lockfile === read('node_modules/.pnpm/lock.yaml')
   if (!hasMoved && isLocked && read(PACKAGE_LIST) === listPackages(root)) return
 
   if (/^v22\.(\d|1[01])\./.test(process.version)) {
@@ -52,18 +63,54 @@ async function install(root, location) {
       await fs.promises.rm(folder, { recursive: true, force: true, maxRetries: 3 })
   }
   const { packageManager } = JSON.parse(read('package.json'))
-  // On Windows, npx is a batch file, which only a shell can start.
-  const { status, error } = require('node:child_process').spawnSync(
-    `npx --yes --package=${packageManager} -- pnpm install ${PNPM_OPTIONS.join(' ')}`,
-    { shell: true, cwd: root, stdio: [0, 2, 2] },
-  )
-  if (error) throw error
-  if (status !== 0) process.exit(status ?? 1)
+  let result = await runPnpm(root, packageManager, '--frozen-lockfile')
+  // A reader has added a package. Even with CI set, this may be a student's repository.
+  if (OUTDATED_LOCKFILE.test(result.output))
+    result = await runPnpm(root, packageManager, '--no-frozen-lockfile')
+  if (read('pnpm-lock.yaml') !== lockfile) {
+    console.error(
+      'pnpm-lock.yaml has changed, to match the package.json files.\n' +
+        'If that stops a later git pull, use: git pull --autostash',
+    )
+  }
+  if (result.status !== 0) {
+    const advice = BROKEN_LOCKFILE.test(result.output)
+      ? 'Restore the lockfile, and try again:\n  git checkout HEAD -- pnpm-lock.yaml'
+      : 'Fix the problem above, and try again.'
+    console.error(`error: cannot install the packages. ${advice}`)
+    process.exit(result.status ?? 1)
+  }
   write(LOCATION, location)
   write(PACKAGE_LIST, listPackages(root))
   // Without a lockfile of its own, a later `npm install` reads pnpm's symlinks and crashes.
   if (!has('package-lock.json'))
     write('package-lock.json', '{"lockfileVersion":3,"packages":{"":{}}}\n')
+}
+
+/**
+ * Shows pnpm's output on stderr, up to any complaint about an outdated lockfile, which
+ * the caller handles.
+ *
+ * @param {string} root
+ * @param {string} pnpm the package, with its version.
+ * @param {'--frozen-lockfile' | '--no-frozen-lockfile'} mode
+ * @returns {Promise<{ status: number | null, output: string }>}
+ */
+async function runPnpm(root, pnpm, mode) {
+  const npx = `npx --yes --package=${pnpm} --loglevel=error`
+  // On Windows, npx is a batch file, which only a shell can start.
+  const child = require('node:child_process').spawn(
+    `${npx} -- pnpm install ${mode} ${PNPM_OPTIONS.join(' ')}`,
+    { shell: true, cwd: root, stdio: ['inherit', 'pipe', 'inherit'] },
+  )
+  let output = ''
+  child.stdout.setEncoding('utf8').on('data', (text) => {
+    output += text
+    if (mode === '--no-frozen-lockfile' || !OUTDATED_LOCKFILE.test(output))
+      process.stderr.write(text)
+  })
+  const [status] = await require('node:events').once(child, 'close')
+  return { status, output }
 }
 
 /**

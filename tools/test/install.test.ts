@@ -134,6 +134,60 @@ test('a failed install is retried', () => {
   expect(install().exitCode).toBe(3)
 })
 
+/** An npx whose frozen install fails with this code, and whose other install succeeds. */
+function failWhenFrozen(code: string): void {
+  fakeCommand(
+    'npx',
+    `case "$*" in *' --frozen-lockfile'*) echo ' ${code}  details'; exit 1 ;; esac
+    echo 'packages: {}' | tee -a pnpm-lock.yaml >>node_modules/.pnpm/lock.yaml`,
+  )
+}
+
+test.each(['ERR_PNPM_OUTDATED_LOCKFILE', 'ERR_PNPM_LOCKFILE_CONFIG_MISMATCH'])(
+  'after %s, the lockfile is updated, with a note about pulling',
+  (code) => {
+    failWhenFrozen(code)
+    const { exitCode, stderr } = install()
+    expect(exitCode).toBe(0)
+    expect(stderr).toMatch(/pnpm-lock\.yaml has changed.*git pull --autostash/s)
+    expect(stderr).not.toContain(code)
+    expect(install()).toEqual(NO_OP)
+  },
+)
+
+test.each([
+  ['ERR_PNPM_FETCH_404', 'Fix the problem above'],
+  ['ERR_PNPM_BROKEN_LOCKFILE', 'git checkout HEAD -- pnpm-lock.yaml'],
+])('%s is shown with advice, and leaves the lockfile alone', (code, advice) => {
+  failWhenFrozen(code)
+  const { exitCode, stderr } = install()
+  expect(exitCode).toBe(1)
+  expect(stderr).toMatch(new RegExp(`${code}.*error: cannot install.*${advice}`, 's'))
+  expect(readFileSync(join(folder, 'pnpm-lock.yaml'), 'utf8')).toBe(LOCKFILE)
+})
+
+test('under npm run -s, npx still says why it failed', () => {
+  const { failed, stderr } = execaSync('npm', ['run', '-s', 'pack'], {
+    cwd: folder,
+    env: { npm_config_offline: 'true', npm_config_cache: join(folder, 'empty cache') },
+    reject: false,
+  })
+  expect(failed).toBe(true)
+  expect(stderr).toContain('ENOTCACHED')
+})
+
+test('CI fails if installing changes the lockfile', () => {
+  cpSync(join(ROOT, '.ci/run'), join(folder, '.ci/run'))
+  failWhenFrozen('ERR_PNPM_OUTDATED_LOCKFILE')
+  const env = { PATH: `${join(folder, 'bin')}:/usr/bin:/bin` }
+  const options = { cwd: folder, env, reject: false }
+  expect(execaSync('bash', ['.ci/run'], options)).toMatchObject({
+    exitCode: 1,
+    stdout: '',
+    stderr: expect.stringMatching(/FAILED: pnpm-lock\.yaml was out of date.*$/),
+  })
+})
+
 test.each(['v18.20.8', 'v20.18.3'])('Node %s is rejected as too old', (version) => {
   fakeNode(version)
   expect(install()).toEqual({
