@@ -43,6 +43,9 @@ const FILES = {
   'part1/test/election.test.ts': PARTLY_SLOW_TESTS,
   'part1/test/._election.test.ts': '\0\x05 left by macOS',
   'part1/test/operation/processes.test.ts': tagged('slow', PASSING_TEST),
+  // Spare copies, which no run should include.
+  'part1-mine/test/election.test.ts': PASSING_TEST,
+  'part1 copy/test/election.test.ts': PASSING_TEST,
   'part2/test/rules.test.ts': FLAKY_TEST,
   'part2/test/server.test.ts': tagged('real-time', FLAKY_TEST),
   'part3/test/once.test.ts': tagged('real-time', FAILS_ONCE),

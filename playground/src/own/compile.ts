@@ -20,9 +20,9 @@ type Evaluate = (code: string) => unknown
 /** These files import packages, so they are bundled with the page. */
 const PREBUILT_MODULES: Record<string, Record<string, unknown>> = import.meta.glob(
   [
-    '../../../part*/src/**/ordered-map.ts',
-    '../../../part*/src/**/sessions.ts',
-    '../../../part*/test/support/configuration-rules.ts',
+    '../../../part+([0-9])/src/**/ordered-map.ts',
+    '../../../part+([0-9])/src/**/sessions.ts',
+    '../../../part+([0-9])/test/support/configuration-rules.ts',
   ],
   { eager: true },
 )

@@ -3,10 +3,10 @@ import type { SourceFiles } from './protocol.ts'
 /** Every file that a part needs to run in the simulator, loaded on demand. */
 const SOURCE_LOADERS = import.meta.glob(
   [
-    '../../../part*/src/**/{raft,storage,kv,service,reads,sessions,session-*,client,client-session,hedger}.ts',
-    '../../../part*/src/**/{storage-*,snapshots,snapshot-file,refusals,ordered-map,changes,configuration,handover}.ts',
-    '../../../part*/test/lab.ts',
-    '../../../part*/test/support/{client,recorder}.ts',
+    '../../../part+([0-9])/src/**/{raft,storage,kv,service,reads,sessions,session-*,client,client-session,hedger}.ts',
+    '../../../part+([0-9])/src/**/{storage-*,snapshots,snapshot-file,refusals,ordered-map,changes,configuration,handover}.ts',
+    '../../../part+([0-9])/test/lab.ts',
+    '../../../part+([0-9])/test/support/{client,recorder}.ts',
   ],
   { query: '?raw', import: 'default' },
 ) as Record<string, () => Promise<string>>

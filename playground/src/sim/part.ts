@@ -18,13 +18,13 @@ export interface Part {
 
 // No type arguments here: they stop Vitest from seeing the dependency on these files.
 const adapterLoaders: Record<string, () => Promise<unknown>> = import.meta.glob(
-  '../../../part*/test/lab.ts',
+  '../../../part+([0-9])/test/lab.ts',
 )
 const sourceLoaders: Record<string, () => Promise<unknown>> = import.meta.glob(
   [
-    '../../../part*/src/raft.ts',
-    '../../../part*/src/service.ts',
-    '../../../part*/src/handover.ts',
+    '../../../part+([0-9])/src/raft.ts',
+    '../../../part+([0-9])/src/service.ts',
+    '../../../part+([0-9])/src/handover.ts',
   ],
   { query: '?raw', import: 'default' },
 )

@@ -5,7 +5,7 @@ import base from '../../../../vitest.config.ts'
 
 export default defineConfig({
   test: {
-    include: ['part*/test/[^.]*.test.ts'],
+    include: ['part+([0-9])/test/[^.]*.test.ts'],
     setupFiles: join(import.meta.dirname, 'setup.ts'),
     tags: base.test?.tags ?? [],
     env: { RAFT_SEED: '1', RAFT_NETWORK: 'simulated' },
