@@ -6,7 +6,7 @@
  * An old Node must get as far as the version check. That is why this file is CommonJS,
  * avoids syntax such as `?.`, and loads nothing before the check.
  */
-const [major, minor] = process.versions.node.split('.').map(Number)
+const [major = 0, minor = 0] = process.versions.node.split('.').map(Number)
 if (major < 20 || (major === 20 && minor < 19)) {
   fail(
     `Node 20.19 or later is needed (found: ${process.version}). ` +
@@ -21,9 +21,9 @@ const { runMain } = require('node:module')
 const { dirname, resolve } = require('node:path')
 const { isatty } = require('node:tty')
 const { install } = require('./install.cjs')
+const windows = require('./windows.cjs')
 
 const IS_WINDOWS = process.platform === 'win32'
-const windows = IS_WINDOWS ? require('./windows.cjs') : null
 const ROOT = canonical(dirname(__dirname))
 
 /**
@@ -46,11 +46,12 @@ async function launch(file, args) {
   if (IS_WINDOWS) process.chdir(canonical(process.cwd()))
   const repaired = IS_WINDOWS ? args.map(windows.repairFolder) : args
   process.argv.splice(1, Infinity, resolve(ROOT, file), ...repaired)
-  while (/^RAFT_\w+=/.test(process.argv[2])) {
-    const [name, ...value] = process.argv.splice(2, 1)[0].split('=')
+  while (/^RAFT_\w+=/.test(process.argv[2] || '')) {
+    const [name = '', ...value] = process.argv.splice(2, 1).join().split('=')
     process.env[name] = value.join('=')
   }
   if (file.endsWith('.ts')) {
+    // @ts-expect-error: this entry point has no types, since it exports nothing to use.
     await import('tsx')
     // For the programs that start others with their own options.
     process.execArgv.push('--import', 'tsx')

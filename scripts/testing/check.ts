@@ -6,6 +6,7 @@ import { spawnSync } from 'node:child_process'
 
 const TS_PROJECTS = [
   '.',
+  'jsconfig.json',
   'tools/src/viz/page',
   'tools/src/cluster/page',
   'tools/test/viz/browser',
