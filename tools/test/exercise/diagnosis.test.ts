@@ -68,7 +68,8 @@ test('harmless lines do not hide a typo', SLOW, async () => {
   expect(failure?.mistake).toContain('startElection')
   expect(failure?.kind).toBeUndefined()
   expect(onMutedOutput).toHaveBeenCalledOnce()
-  expect(diagnoses).toEqual([
+  // A contributor's unpushed edit to the part gets a warning too.
+  expect(diagnoses?.filter((text) => !text.includes('git restore'))).toEqual([
     expect.stringMatching(/^type error: .*'curentTerm'/),
     expect.stringMatching(/^warning: .*startElection uses new Date/),
     expect.stringMatching(/^warning: .*becomeLeader uses Date\.now/),

@@ -1,17 +1,33 @@
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { lastTutorialCommit, restoreCommand } from '../../src/parts/edited.ts'
+import {
+  lastTutorialCommit,
+  restoreCommand,
+  undoCommand,
+} from '../../src/parts/edited.ts'
 
-test('a reader’s edits start after our last commit, or after a copy’s first', () => {
+function newRepository() {
   const cwd = mkdtempSync(join(tmpdir(), 'raft-edited-'))
   onTestFinished(() => rmSync(cwd, { recursive: true }))
   const git = (args: string) =>
     execFileSync('git', args.split(' '), { cwd, encoding: 'utf8' }).trim()
   git('init -q')
   mkdirSync(join(cwd, 'part1/src'), { recursive: true })
+  return { cwd, git }
+}
+
+test('a reader’s edits start after our last commit, or after a copy’s first', () => {
+  const { cwd, git } = newRepository()
   const [first = '', ours] = ['tutorial', 'tutorial', 'reader'].map((author, i) => {
     writeFileSync(join(cwd, 'part1/src/raft.ts'), `${i}`)
     git('add .')
@@ -27,3 +43,36 @@ test('a reader’s edits start after our last commit, or after a copy’s first'
   expect(restore('1')).toContain(`git restore --source=${ours?.slice(0, 4)}`)
   expect(restore('3')).toBeNull()
 })
+
+const COMMIT = '-c user.name=a -c user.email=a@example.com commit --no-gpg-sign -qm edit'
+
+test.each([
+  ['unstaged', true, []],
+  ['staged', true, ['add .']],
+  ['committed', true, ['add .', COMMIT]],
+  ['staged', false, ['add .']],
+])(
+  'a command undoes an edit that is %s (upstream: %s)',
+  { tags: 'slow' },
+  (_, hasUpstream, steps) => {
+    const { cwd, git } = newRepository()
+    const [edited, added] = [
+      join(cwd, 'part1/src/raft.ts'),
+      join(cwd, 'part1/src/new.ts'),
+    ]
+    const command = () => undoCommand(cwd, 'part1/src')
+    writeFileSync(edited, 'ours')
+    for (const step of ['add .', COMMIT, 'branch ours']) git(step)
+    if (hasUpstream) git('branch -q --set-upstream-to ours')
+    writeFileSync(added, 'theirs')
+    expect(command()).toBeNull()
+    writeFileSync(edited, 'an experiment')
+    for (const step of steps) git(step)
+    git(`${command()?.replace(/^git /, '')}`)
+    expect(command()).toBeNull()
+    // As a later chapter would.
+    git('restore part1')
+    expect(readFileSync(edited, 'utf8')).toBe('ours')
+    expect(existsSync(added)).toBe(true)
+  },
+)
