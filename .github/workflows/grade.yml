@@ -1,5 +1,6 @@
 # For teaching: grades every push to a copy of this repository that has student code in
-# exercises/. Remove that directory from .gitignore first.
+# exercises/. Remove that directory from .gitignore first. Don't run
+# `git init exercises` there: with exercises/.git, a push contains none of the code.
 name: Grade
 on:
   push:

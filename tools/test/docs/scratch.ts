@@ -47,7 +47,8 @@ export class ScratchRepo {
   constructor(root: string) {
     const files = listCheckout(root)
     for (const file of files) {
-      if (!file || !existsSync(join(root, file))) continue
+      // Git lists a nested repository, such as a learner's, with a final slash.
+      if (!file || file.endsWith('/') || !existsSync(join(root, file))) continue
       mkdirSync(dirname(join(this.folder, file)), { recursive: true })
       copyFileSync(join(root, file), join(this.folder, file))
     }
