@@ -11,8 +11,10 @@ const WORKSPACE_FOLDER = /^(part\d+|tools|docs|playground)$/
 
 /** pnpm's error codes for a lockfile that no longer matches the workspace. */
 const OUTDATED_LOCKFILE = /ERR_PNPM_(OUTDATED_LOCKFILE|LOCKFILE_CONFIG_MISMATCH)/
-/** Its codes for one that is missing or corrupt, as after a merge conflict. */
-const BROKEN_LOCKFILE = /ERR_PNPM_(NO_LOCKFILE|BROKEN_LOCKFILE|LOCKFILE_MISSING_DEP)/
+/** Its codes for one that is corrupt, as after a bad merge. */
+const BROKEN_LOCKFILE = /ERR_PNPM_(BROKEN_LOCKFILE|LOCKFILE_MISSING_DEPENDENCY)/
+const RESTORE_LOCKFILE =
+  'Restore the lockfile, and try again:\n  git checkout HEAD -- pnpm-lock.yaml'
 
 const PNPM_OPTIONS = [
   // Otherwise `npm run -s` would hide the errors, from the reader and from us.
@@ -50,6 +52,7 @@ async function install(root, location) {
   const lockfile = read('pnpm-lock.yaml')
   const isLocked = lockfile === read('node_modules/.pnpm/lock.yaml')
   if (!hasMoved && isLocked && read(PACKAGE_LIST) === listPackages(root)) return
+  if (lockfile === '') giveUp(RESTORE_LOCKFILE, 1)
 
   if (/^v22\.(\d|1[01])\./.test(process.version)) {
     console.error(
@@ -74,17 +77,25 @@ async function install(root, location) {
     )
   }
   if (result.status !== 0) {
-    const advice = BROKEN_LOCKFILE.test(result.output)
-      ? 'Restore the lockfile, and try again:\n  git checkout HEAD -- pnpm-lock.yaml'
-      : 'Fix the problem above, and try again.'
-    console.error(`error: cannot install the packages. ${advice}`)
-    process.exit(result.status ?? 1)
+    const isBroken = BROKEN_LOCKFILE.test(result.output)
+    const advice = isBroken ? RESTORE_LOCKFILE : 'Fix the problem above, and try again.'
+    giveUp(advice, result.status ?? 1)
   }
   write(LOCATION, location)
   write(PACKAGE_LIST, listPackages(root))
   // Without a lockfile of its own, a later `npm install` reads pnpm's symlinks and crashes.
   if (!has('package-lock.json'))
     write('package-lock.json', '{"lockfileVersion":3,"packages":{"":{}}}\n')
+}
+
+/**
+ * @param {string} advice
+ * @param {number} exitCode
+ * @returns {never}
+ */
+function giveUp(advice, exitCode) {
+  console.error(`error: cannot install the packages. ${advice}`)
+  process.exit(exitCode)
 }
 
 /**

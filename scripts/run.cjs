@@ -16,10 +16,22 @@ if (major < 20 || (major === 20 && minor < 19)) {
 if (major === 21 || (major === 22 && minor < 2))
   fail(`Node ${process.version} has no CRC-32. Install 22.2 or later from nodejs.org.`)
 
-const { closeSync, openSync, realpathSync } = require('node:fs')
+const { closeSync, openSync, readFileSync, realpathSync } = require('node:fs')
 const { runMain } = require('node:module')
 const { dirname, resolve } = require('node:path')
 const { isatty } = require('node:tty')
+
+// Node reads package.json to load our next file, and would fail with a stack trace.
+try {
+  JSON.parse(readFileSync(resolve(__dirname, '../package.json'), 'utf8').trim())
+} catch (error) {
+  fail(
+    `error: cannot read package.json: ${/** @type {Error} */ (error).message}\n` +
+      'If a pull left a conflict there, delete its <<<<<<<, ======= and >>>>>>> lines,\n' +
+      'keep one line for each package, and run: git add package.json',
+  )
+}
+
 const { install } = require('./install.cjs')
 const windows = require('./windows.cjs')
 

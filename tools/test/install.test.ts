@@ -166,6 +166,19 @@ test.each([
   expect(readFileSync(join(folder, 'pnpm-lock.yaml'), 'utf8')).toBe(LOCKFILE)
 })
 
+test.each([
+  ['pnpm-lock.yaml', '', 'git checkout HEAD -- pnpm-lock.yaml'],
+  ['package.json', '{\n<<<<<<< Updated upstream\n}', 'git add package.json'],
+])('if %s is %j, the error says what to type', (file, text, command) => {
+  writeFileSync(join(folder, file), text)
+  // Preloading the fake version would make Node read package.json first.
+  fakeCommand('node', `exec "${process.execPath}" "$@"`)
+  expect(install()).toEqual({
+    exitCode: 1,
+    stderr: expect.stringMatching(new RegExp(`^error: .*${command}\n$`, 's')),
+  })
+})
+
 test('under npm run -s, npx still says why it failed', () => {
   const { failed, stderr } = execaSync('npm', ['run', '-s', 'pack'], {
     cwd: folder,
