@@ -203,8 +203,9 @@ export function unstartedServer() {
 export const TIMEOUT_MS = 150
 /** No server has timed out yet this long after a reset. */
 export const ALMOST_TIMEOUT_MS = TIMEOUT_MS - TICK_MS - 1
-/** Any server times out once in this long: after ALMOST_TIMEOUT_MS, or after a reset. */
+/** After that, this is long enough for the timer to expire, unless it was reset again. */
 export const REST_OF_TIMEOUT_MS = TICK_MS + POLL_MS
+/** Long enough after a reset for the timer to expire once. */
 export const WHOLE_TIMEOUT_MS = TIMEOUT_MS + POLL_MS
 export const HEARTBEAT_MS = 50
 /** These tests count milliseconds, so they don't inherit the defaults in raft.ts. */
