@@ -95,7 +95,7 @@ describe.runIf(process.platform === 'linux')('in an 80×24 terminal', () => {
   test.for([
     [
       "'timeout is random'",
-      /\n\nFAIL {2}each election .*\n {6}Assert.*\n {6}in expect\(/s,
+      /\n\nFAIL {2}each election .*\n {6}Assert.*\n {6}in expectSpread/s,
     ],
     [
       "'a new cluster elects' --seeds 3",
