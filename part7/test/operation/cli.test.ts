@@ -143,6 +143,15 @@ test(
     expect(block).toMatchObject({ code: 1, errors: unreachable.errors })
     const rejected = await run('put', 'x', 'v', '--server', await startFakeServer(413))
     expect(rejected).toMatchObject({ code: 1, errors: 'not done: some reason\n' })
+    for (const [body, reason] of [
+      ['{"error":"some reason"}', 'some reason'],
+      ['plain text', 'plain text'],
+      ['null', 'null'],
+    ]) {
+      const server = await startFakeServer(409, body)
+      const errors = `not done: ${server} responded with 409: ${reason}\n`
+      expect(await run('block', '--server', server)).toMatchObject({ code: 1, errors })
+    }
     const foreignServer = await startFakeServer(200, '<!doctype html>')
     const status = await run('status', '--server', foreignServer)
     const message = `unexpected response from ${foreignServer}; is it a server of this part?`
