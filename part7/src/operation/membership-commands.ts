@@ -1,15 +1,16 @@
 /** The CLI commands that show and change the membership and the leader. */
 import type { Command } from 'commander'
-import { type ClientCommandOptions, withAdmin } from './ask.ts'
+import { type ClientCommandOptions, requestFromServer, withAdmin } from './ask.ts'
 import { defineClientCommand } from './command-options.ts'
 import { UsageError } from './errors.ts'
-import { formatMember, parseMember } from './members.ts'
+import { formatMember, type Member, parseMember } from './members.ts'
 import type { MembershipView } from './membership.ts'
 import { parseWholeNumber } from './options.ts'
-import { printLine } from './print.ts'
+import { printError, printLine } from './print.ts'
 
 type ChangeOptions = ClientCommandOptions & { readonly force?: boolean }
 const FORCE_HELP = 'make the change even if it leaves no responsive quorum'
+const PROBE_TIMEOUT_S = 3
 
 export function addMembershipCommands(program: Command): void {
   defineClientCommand(program, 'members', 'print the members of the cluster').action(
@@ -29,6 +30,7 @@ export function addMembershipCommands(program: Command): void {
       const member = parseMember(text)
       const view = await withAdmin(options, (admin) => admin.add(member, options.force))
       printMembers(view, options)
+      await warnIfUnreachable(member, view, options)
     })
 
   defineMembershipCommand(program, 'remove-server <id>', 'remove a server permanently')
@@ -58,6 +60,28 @@ function printMembers(view: MembershipView, { json }: ClientCommandOptions): voi
   })
   if (learner) lines.push(`${formatMember(learner)} (learner)`)
   printLine(json ? JSON.stringify(view) : lines.join('\n'))
+}
+
+/** Catching up uses only the Raft port, so it succeeds even if the HTTP port is wrong. */
+async function warnIfUnreachable(
+  member: Member,
+  view: MembershipView,
+  options: ClientCommandOptions,
+): Promise<void> {
+  const responds = ({ id, http }: Member) => {
+    const probe = { ...options, server: [http], timeout: PROBE_TIMEOUT_S }
+    return requestFromServer(probe, 'GET', '/status')
+      .then((text) => JSON.parse(text).id === id)
+      .catch(() => false)
+  }
+  const leader = view.members.find(({ id }) => id === view.leader)
+  // From outside the cluster's network, even the correct addresses may be unreachable.
+  if (!leader || !(await responds(leader)) || (await responds(member))) return
+  const { id, http } = member
+  printError(`warning: server ${id} does not respond at its HTTP address, ${http}`)
+  printError('Clients are redirected there whenever it leads. If the address is wrong,')
+  printError(`repeat add-server with the right one. If server ${id} already leads, also`)
+  printError('pass --server with its right HTTP address.')
 }
 
 /** Defines a command that changes the membership or the leader. */

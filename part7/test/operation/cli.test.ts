@@ -483,8 +483,13 @@ test(
     ]
     const joiner = new CliProcess([...serveArgs, '--address', address])
     await eventually('the server did not start', () => cluster.status(id))
+    // A wrong HTTP port gets a warning, and repeating the command corrects it.
+    const typo = await runOnLeader('add-server', `${id}=${member.raft}/1`)
+    expect(typo.code).toBe(0)
+    expect(typo.errors).toMatch(/^warning: .* 127\.0\.0\.1:1$/m)
     const add = await runOnLeader('add-server', memberSpec)
     expect(add.code).toBe(0)
+    expect(add.errors).not.toContain('warning')
     expect(add.output).toContain(`${memberSpec}\n`)
     expect((await runOnLeader('add-server', memberSpec)).output).toBe(add.output)
     const conflict = await runOnLeader('add-server', memberSpec.replace(/^\d+/, '9'))
@@ -554,6 +559,20 @@ test(
   },
   TIMEOUT_MS,
 )
+
+test('add-server warns of a stranger at the HTTP port, if it can reach the leader', async () => {
+  const stranger = await startFakeServer(200, '{}')
+  const addWithLeaderAt = async (http: string) => {
+    const view = { leader: 0, members: [{ id: 0, raft: '127.0.0.1:2', http }] }
+    const server = await startFakeServer(200, JSON.stringify(view))
+    return run('add-server', `3=${stranger.replace(':', ':3/')}`, '--server', server)
+  }
+  expect(await addWithLeaderAt(await startFakeServer(200, '{"id":0}'))).toMatchObject({
+    code: 0,
+    errors: expect.stringContaining(stranger),
+  })
+  expect(await addWithLeaderAt('127.0.0.1:1')).toMatchObject({ code: 0, errors: '' })
+})
 
 test(
   'a data directory from part 4 is rejected with an explanation',
