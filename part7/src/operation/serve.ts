@@ -254,7 +254,12 @@ export class KeyValueServer {
     this.httpListeners = await listening
     this.raftServer.start()
     const scheme = this.tls ? 'https' : 'http'
-    logger.info({ id, raft, http }, `server ${id} listens at ${scheme}://${http}`)
+    // The cluster ID tells a restored server's lines from those of its former cluster.
+    const cluster = this.identity.cluster ?? undefined
+    logger.info(
+      { id, raft, http, cluster },
+      `server ${id} listens at ${scheme}://${http}`,
+    )
     this.localMember.start(() => this.isBlocked)
     this.logMonitor.start((text) => {
       logger.warn(text)

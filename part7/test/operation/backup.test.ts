@@ -79,7 +79,7 @@ test(
     expect(await run('restore', file, ...(args[0] as string[]))).toMatchObject({
       code: 0,
     })
-    launch('serve', ...(args[0] as string[]))
+    const restored = launch('serve', ...(args[0] as string[]))
     const server = launch('serve', ...(args[1] as string[]), '--join', firstAddress)
     const address = cluster.address(1)
     await eventually('the server did not join', async () => {
@@ -88,6 +88,7 @@ test(
     const newClusterId = await fetchClusterId(firstAddress)
     expect(newClusterId).toMatch(/^[0-9a-f]{16}$/)
     expect(newClusterId).not.toBe(oldClusterId)
+    expect(restored.stderr).toContain(`"cluster":"${newClusterId}"`)
 
     // Start a server of the old cluster with its old data.
     const oldServer = cluster.launch(2)

@@ -233,7 +233,7 @@ test('serve output shows IDs, roles and restarts, even with a reused PID', () =>
     { role: 'Follower', term: 0, msg: 'is a Follower in term 0' },
     listenLine,
     { role: 'Dead', term: 3, msg: 'takes no part any more' },
-    listenLine,
+    { ...listenLine, cluster: 'cd' },
   ].map((line) => ({ pid: 1, time: TIME, ...line }))
   expect(parse(serve, lines)).toMatchObject([
     { event: 'start', time: TIME },
@@ -243,7 +243,7 @@ test('serve output shows IDs, roles and restarts, even with a reused PID', () =>
     { event: 'start' },
     { event: 'note' },
     { role: 'Dead' },
-    { event: 'start' },
+    { event: 'start', clusterId: 'cd' },
   ])
 })
 

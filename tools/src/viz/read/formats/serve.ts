@@ -17,7 +17,10 @@ const MESSAGE_RULES: readonly (readonly [RegExp, (fields: Fields) => DraftRecord
     /^(?:leads term \d+|is a \w+ in term \d+|no longer takes part|takes no part any more)$/,
     ({ role, term }) => ({ event: 'role', role: toRole(role), term: toCount(term) }),
   ],
-  [/^server \d+ listens at http/, ({ id }) => ({ server: toId(id) })],
+  [
+    /^server \d+ listens at http/,
+    ({ id, cluster }) => ({ server: toId(id), clusterId: toId(cluster) }),
+  ],
   [/^is of cluster /, ({ cluster }) => ({ clusterId: toId(cluster) })],
 ]
 
