@@ -231,3 +231,32 @@ describe('names', () => {
     )
   })
 })
+
+describe('a hashicorp/raft leader is listed once among its voters', () => {
+  const SELF = 'voting for self: term=2 id=a'
+  const votes = (...ids: string[]) =>
+    ids.map((id, i) => `vote granted: from=${id} term=2 tally=${i + 1}`)
+  const OLD_VOTES = [
+    'Vote granted from a in term 2. Tally: 1',
+    'Vote granted from b in term 2. Tally: 2',
+  ]
+
+  test.each([
+    ['with host names', 'host-', [SELF, ...votes('a', 'b')]],
+    ['if a peer votes first', 'host-', [SELF, ...votes('b', 'a')]],
+    ['if it never logs its ID', 'host-', votes('a', 'b')],
+    ['in the old wording', 'host-', OLD_VOTES],
+    ['with IP addresses and no ID', '10.0.0.', votes('b', 'a')],
+  ])('%s', async (_, prefix, messages) => {
+    const servers = ['a', 'b', 'c'].map(
+      (id, i) => `{Suffrage:Voter ID:${id} Address:${prefix}${i + 1}:8300}`,
+    )
+    const lines: Line[] = [
+      [1, 0, `initial configuration: index=1 servers="[${servers.join(' ')}]"`],
+      ...hashicorp.wins(1, 1, 2),
+      ...messages.map((msg): Line => [1, 1.005, msg]),
+    ]
+    const [page] = await summarize(lines, asHclog)
+    expect(page?.terms).toMatchObject([{ voters: ['10.0.0.1:8300', `${prefix}2:8300`] }])
+  })
+})

@@ -7,11 +7,13 @@ const PEER_ADDRESS =
   /(?: ID:|\{Voter | from=)(\S+) (?:Address:|address=)?([^\s}=]+)(?:\}|$)/g
 const NAMED_ADDRESS = /(?:peer|leader(?:-addr|-address)?)="?([^\s"]+:\d+)/
 const OWN_NAME = /(?:Node name: '|LocalID:\\?")([^'"\\]+)/
+const OWN_ID = /^voting for self.* id=(\S+)/
+const FIRST_VOTE = / tally(?:=|: )1\b/i
 const ADDED_SERVER_LINE = /^adding (?:LAN )?server/i
 const NAME_AND_ADDRESS = /[ ="]([^\s="]+) \(Addr: (?:tcp\/)?([^\s)]+)\)/
 /** Lets most lines skip all of the patterns above. */
 const NAME_PREFILTER =
-  /Node at |Node name: |Advertise Addrs|LocalID:|Voter |last-leader|peer=|^asking for vote|EventMemberJoin|^[Aa]dding /
+  /Node at |Node name: |Advertise Addrs|LocalID:|Voter |last-leader|peer=|^asking for vote|^voting for self|EventMemberJoin|^[Aa]dding /
 
 export interface Identity {
   server?: string
@@ -34,6 +36,7 @@ export class HashicorpNames {
   readonly #ownAddresses = new Set<string>()
   #isAmbiguous = false
   #joinedAs: string | undefined
+  #ownId: string | undefined
   #expectsAddress = true
   #expectsOwnJoin = false
 
@@ -44,6 +47,7 @@ export class HashicorpNames {
   /** A new process may have a new address, even one that was another server's. */
   expectAddress(): void {
     this.#expectsAddress = true
+    this.#ownId = undefined
     this.#namesByAddress.clear()
   }
 
@@ -52,8 +56,17 @@ export class HashicorpNames {
     this.#joinedAs = undefined
   }
 
-  addressOfId(id: string): string | undefined {
-    return this.#addressesById.get(id)
+  /**
+   * The address of the server that granted a vote. The configuration may list this server
+   * under another address than the one that it prints, such as a host name.
+   */
+  addressOfVoter(msg: string): string | undefined {
+    const id = / from[= ](\S+)/.exec(msg)?.[1] ?? ''
+    // Older versions don't log their own ID, but their own vote is usually the first.
+    const isOwn = this.#ownId
+      ? id === this.#ownId
+      : FIRST_VOTE.test(msg) && ![...this.#addressesById.values()].includes(this.address)
+    return isOwn ? this.address : this.#addressesById.get(id)
   }
 
   addressOfName(name: string): string | undefined {
@@ -63,6 +76,7 @@ export class HashicorpNames {
   /** @param text the whole line, whose logger tells whether names end in a region. */
   read(msg: string, text: string, identity: Identity): void {
     if (!NAME_PREFILTER.test(msg)) return
+    this.#ownId = OWN_ID.exec(msg)?.[1] ?? this.#ownId
     const name = OWN_NAME.exec(msg)?.[1]
     if (name !== undefined) {
       this.#bannerNames.add(name)

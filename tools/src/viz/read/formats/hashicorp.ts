@@ -324,7 +324,7 @@ class HashicorpParser implements StreamParser {
       facts.isTermInferred = true
     } else if (role === 'Candidate' && address !== '') {
       facts.votedFor = address
-      const voter = this.#names.addressOfId(/ from[= ](\S+)/.exec(msg)?.[1] ?? '')
+      const voter = this.#names.addressOfVoter(msg)
       if (event === 'vote' && voter !== undefined) facts.voteFrom = voter
     }
   }
