@@ -3,7 +3,6 @@
  * read every key once more, and check that the history is linearizable.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { isDeepStrictEqual } from 'node:util'
 import type { HistoryCheckResult } from '../histories/check.ts'
 import { checkLinearizability } from '../histories/check.ts'
 import type { History } from '../histories/history.ts'
@@ -17,6 +16,7 @@ import {
 import { ClientHistory, historyOfClients } from '../simulator/history.ts'
 import type { Random } from '../simulator/random.ts'
 import type { Outcome } from '../testlog/event.ts'
+import { type Divergence, findDivergence } from './divergence.ts'
 import { generateFaultSchedule, injectFault, type ScheduledFault } from './faults.ts'
 
 export interface RoundOptions {
@@ -49,6 +49,7 @@ export interface RoundResult {
   readonly found: HistoryCheckResult
   /** A failure other than a linearizability violation, such as lack of progress. */
   readonly problem: string | null
+  readonly invariant?: Divergence['invariant']
 }
 
 const KEYS = ['a', 'b', 'c', 'd']
@@ -102,9 +103,8 @@ export async function runRound(options: RoundOptions): Promise<RoundResult> {
   stopClients.abort()
   await Promise.all(workloads)
   const reader = newClient(options.firstClientId + options.clientCount, nextStream())
-  const problem =
-    (await readAllKeys(reader, keys, nextBug)) ??
-    (await awaitConvergence(cluster, nextBug))
+  const problem = await readAllKeys(reader, keys, nextBug)
+  const divergence = problem ? null : await awaitConvergence(cluster, nextBug)
   await reader.close()
   const { rows } = history
   const parsedHistory = historyOfClients(rows)
@@ -119,6 +119,7 @@ export async function runRound(options: RoundOptions): Promise<RoundResult> {
     history: parsedHistory,
     found: checkResult,
     problem,
+    ...divergence,
   }
 }
 
@@ -224,33 +225,18 @@ async function readAllKeys(
 async function awaitConvergence(
   cluster: Cluster,
   bug: AbortSignal,
-): Promise<string | null> {
+): Promise<Divergence | null> {
   const deadline = performance.now() + RECOVERY_TIMEOUT_MS
   for (;;) {
-    if (bug.aborted) return bug.reason
-    const problem = await findDivergence(cluster)
-    if (problem === null) return null
+    if (bug.aborted) return { problem: bug.reason }
+    const divergence = await findDivergence(cluster)
+    if (divergence === null) return null
     if (performance.now() > deadline) {
-      return `${RECOVERY_TIMEOUT_MS / 1000} s after all faults were healed, ${problem}`
+      const when = `${RECOVERY_TIMEOUT_MS / 1000} s after all faults were healed`
+      return { ...divergence, problem: `${when}, ${divergence.problem}` }
     }
     await sleep(POLL_MS)
   }
-}
-
-async function findDivergence(cluster: Cluster): Promise<string | null> {
-  const { ids } = cluster
-  const members = await cluster.admin.members()
-  if (members === null) return 'there is no leader'
-  if (!isDeepStrictEqual(new Set(members), new Set(ids))) {
-    return `the members are ${members.join(', ')}, but servers ${ids.join(', ')} are running`
-  }
-  const contents = await Promise.all(ids.map((id) => cluster.admin.dumpStore(id)))
-  const divergentIndex = contents.findIndex(
-    (content) => content === null || content !== contents[0],
-  )
-  return divergentIndex === -1
-    ? null
-    : `servers ${ids[0]} and ${ids[divergentIndex]} have different data`
 }
 
 async function sleepUnlessAborted(ms: number, signal: AbortSignal): Promise<void> {

@@ -15,6 +15,7 @@ export type RoundSummary = Readonly<Record<Outcome, number>> & {
   /** The cluster's members at the end of the round. */
   readonly servers: readonly number[]
   readonly problem: string | null
+  readonly invariant?: RoundResult['invariant']
 }
 
 /** Must be the same in every shard. */
@@ -113,8 +114,9 @@ export function summarizeRound({
   faults,
   found,
   problem,
+  invariant,
 }: RoundResult): RoundSummary {
   const { verdict } = found
   const row = { round: number, verdict, ...counts, faults: faults.length }
-  return { ...row, servers, problem }
+  return { ...row, servers, problem, invariant }
 }

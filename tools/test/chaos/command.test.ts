@@ -31,12 +31,13 @@ function runChaos(...args: readonly string[]) {
   return startScript('src/chaos/cli.ts', '--no-open', '--json', ...longTimeouts, ...args)
 }
 
-/** Throws first if the history isn't linearizable, so that CI doesn't retry the test. */
+/** Throws first on a safety violation, so that CI doesn't retry the test. */
 async function runRound(...args: readonly string[]) {
   const result = await runChaos(...args)
   for (const line of result.stdout.split('\n').filter(Boolean)) {
-    if (JSON.parse(line).verdict === 'not linearizable')
-      throw new InvariantViolation('Linearizability', `chaos reported ${line}`)
+    const { verdict, invariant } = JSON.parse(line)
+    const violated = verdict === 'not linearizable' ? 'Linearizability' : invariant
+    if (violated) throw new InvariantViolation(violated, `chaos reported ${line}`)
   }
   return result
 }

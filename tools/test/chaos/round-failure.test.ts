@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { findDivergence } from '../../src/chaos/divergence.ts'
 import { failureLine } from '../../src/chaos/round-failure.ts'
 import { checkHistory } from '../../src/histories/rows.ts'
 import { ClientHistory, historyOfClients } from '../../src/simulator/history.ts'
@@ -48,3 +49,25 @@ test('any other failure blames no operation', async () => {
   })
   expect([header.failure?.invariant, header.evidence]).toEqual([undefined, undefined])
 })
+
+test.each([
+  ['equal stores', [5, 5, 4], ['a', 'a', 'a'], null],
+  ['a server that lags', [5, 5, 4], ['a', 'a', 'b'], /entries 5 and 4/],
+  ['a silent server', [5, 5, 5], [null, 'a', 'a'], /0 is not responding/],
+  ['different data', [5, 5, 5], ['a', 'a', 'b'], /0 and 2/, 'Equal States'],
+  ['different data and lag', [4, 5, 5], ['c', 'a', 'b'], /1 and 2/, 'Equal States'],
+  ['different data and silence', [5, 5, 5], [null, 'a', 'b'], /1 and 2/, 'Equal States'],
+])(
+  'only different data is unsafe: %s',
+  async (_, applied, data, problem, invariant?) => {
+    const ids = [0, 1, 2]
+    const divergence = await findDivergence({
+      ids,
+      status: async (id: number) => ({ lastApplied: applied[id] }),
+      admin: { members: async () => ids, dumpStore: async (id: number) => data[id] },
+    } as never)
+    expect(divergence).toEqual(
+      problem && { problem: expect.stringMatching(problem), invariant },
+    )
+  },
+)
