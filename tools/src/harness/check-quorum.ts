@@ -18,7 +18,7 @@ const ASSUME_NO_CHECK_QUORUM: readonly string[] = [
   'a leader that cannot receive commits nothing but stays leader',
 ]
 
-/** As long as any of those scenarios waits. */
+/** None of those scenarios waits longer than this for a leader to step down. */
 const WAIT_MS = 2_000
 
 /** Only a failed `expect` is excused, and never a crash or a violated invariant. */
