@@ -16,6 +16,7 @@ import {
   type TestLogLine,
 } from './event.ts'
 import { informativeArgs, rpcFamily } from './rpc.ts'
+import { describeStep, stepOf } from './step.ts'
 
 const MAX_VALUE_LENGTH = 40
 const MAX_ENTRIES = 3
@@ -48,8 +49,9 @@ const INITIAL_STATE: State = {
 /** The fields that we log with each kind of event. Its message or details cover them. */
 const OWN_FIELDS: Readonly<Record<KnownEvent, readonly string[]>> = {
   note: ['reason', 'ignored'],
-  'test-start': ['part', 'seed', 'network', 'servers', 'replay'],
+  'test-start': ['part', 'seed', 'network', 'servers', 'replay', 'scripted'],
   'test-end': ['status', 'durationMs', 'error', 'evidence'],
+  'test-step': [],
   role: [],
   timer: [],
   send: [],
@@ -83,6 +85,7 @@ export function addedDetails(line: TestLogLine): string {
 /** An RPC's arguments or the new state, and any added fields. */
 export function allDetails(line: TestLogLine): string {
   if (!isKnownEvent(line.event)) return addedDetails(line)
+  if (line.event === 'test-step') return describeStep(stepOf(line))
   if (line.event === 'invoke' || line.event === 'return') {
     const { f: _f, key: _key, outcome: _outcome, ...rest } = eventSpecificFields(line)
     return describeFields(rest)
@@ -108,6 +111,7 @@ export function describeSkip({
 
 function describeChange(line: TestLogLine, before: State): string {
   const { event, rpc, state } = line
+  if (event === 'test-step') return describeStep(stepOf(line))
   if (event === 'return') return describeResult(eventSpecificFields(line).answer)
   if (event === 'submit') return describeSession(parseOperation(line.command))
   // The line that sent a lost message has its fields.

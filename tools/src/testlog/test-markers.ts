@@ -8,12 +8,18 @@ type StartFields = Pick<TestLogLine, 'part' | 'network' | 'servers' | 'replay'>
 /** Logs the first line of a run. A model checker's counterexample has no seed. */
 export function logTestStart(
   logger: Logger,
-  fields: Required<StartFields> & { readonly seed?: number | undefined },
+  fields: Required<StartFields> & {
+    readonly seed?: number | undefined
+    readonly scripted?: true | undefined
+  },
 ): void {
-  const { servers, seed } = fields
+  const { servers, seed, scripted } = fields
   const size = servers === 1 ? '1 server' : `${servers} servers`
   const message = seed === undefined ? size : `${size}, seed ${seed}`
-  logger.info({ event: 'test-start', ...fields }, message)
+  logger.info(
+    { event: 'test-start', ...fields },
+    scripted ? 'plays the other servers itself' : message,
+  )
 }
 
 /** Logs the last line of a run. `error` is null if the test passed. */

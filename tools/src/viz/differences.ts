@@ -56,14 +56,15 @@ function eventFacts(run: Timeline): Fact[] {
   return Array.from({ length: run.rows }, (_, row) => {
     const text = describeRow(run, row)
     return { key: run.eventName(row) + text.replace(DURATION_PATTERN, 'ms'), text, row }
-  }).filter(({ row }) => !isTestBoundary(run, row))
+  }).filter(({ row }) => !isTestsOwnRow(run, row))
 }
 
 /**
  * The first and last lines hold the seed and the duration, which are expected to differ.
+ * Only some logs have the test's steps.
  */
-function isTestBoundary(run: Timeline, row: number): boolean {
-  return ['test-start', 'test-end'].includes(run.eventName(row))
+function isTestsOwnRow(run: Timeline, row: number): boolean {
+  return ['test-start', 'test-end', 'test-step'].includes(run.eventName(row))
 }
 
 function describeRow(run: Timeline, row: number): string {

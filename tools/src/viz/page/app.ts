@@ -363,6 +363,11 @@ export class App {
     this.sidePanel.focusSummary()
   }
 
+  private showSource(): void {
+    if (!this.timeline.header.testSource) this.showToast('This log has no test source.')
+    else if (!this.sidePanel.focusSource()) this.table.element.focus()
+  }
+
   /** @param isJump false while a drag or a held key goes on. */
   private goTo(row: number, isJump = false): void {
     this.stopFollowing()
@@ -522,6 +527,7 @@ export class App {
       ),
       command(['End', 'G'], 'last event', () => this.moveSelection(this.timeline.rows)),
       command('s', 'summary', () => this.showSummary()),
+      command('o', 'open or fold the test’s source', () => this.showSource()),
       command('l', 'next leader', jump('leader', 1)),
       command('L', 'previous leader', jump('leader', -1)),
       command('f', 'next fault or repair', jump('fault', 1)),

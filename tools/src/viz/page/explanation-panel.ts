@@ -1,7 +1,9 @@
+import { stepMark } from '../../testlog/step.ts'
 import { findCause, findEffects } from './causes.ts'
 import { rowSubject } from './cells.ts'
 import { button, h } from './dom.ts'
 import { type EventExplanation, explainEvent, parseEventFields } from './explanation.ts'
+import { stepAt } from './facts/steps.ts'
 import { addsToMessage, authorName, formatCount, rowText, timeText } from './labels.ts'
 import { EVENT, NONE, type Timeline } from './timeline.ts'
 
@@ -21,7 +23,9 @@ export function renderExplanation(
 ): HTMLElement {
   const [, gist, message] = rowText(timeline, row)
   const time = timeline.clock.label(row)
-  const suffix = addsToMessage(gist, message) ? `: ${gist}` : ''
+  const isStep = timeline.event[row] === EVENT['test-step']
+  const suffix = addsToMessage(gist, message) ? `${isStep ? '' : ':'} ${gist}` : ''
+  const mark = stepMark(stepAt(timeline, row))
   const reasonBox = h('div', { class: 'why' })
   void loadExplanation(timeline, row, actions).then((explanation) => {
     reasonBox.replaceChildren(...explanationParagraphs(explanation))
@@ -29,7 +33,7 @@ export function renderExplanation(
   return h(
     'section',
     { class: 'telling', 'aria-label': 'What happened' },
-    h('h2', {}, ...rowSubject(timeline, row), `${message}${suffix}`),
+    h('h2', {}, ...rowSubject(timeline, row), mark + message + suffix),
     h('p', { class: 'muted' }, `Event ${formatCount(row + 1)} at ${time}`),
     reasonBox,
     ...causalLinks(timeline, row, actions),

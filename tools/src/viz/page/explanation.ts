@@ -10,11 +10,13 @@ import {
   type RuleName,
   ruleNameForEvent,
 } from '../../testlog/rules.ts'
+import type { StepStatus } from '../../testlog/step.ts'
 import { FLAG } from '../shared/page-format.ts'
 import { findCause } from './causes.ts'
 import { electionAt } from './facts/elections.ts'
 import { believedHolders } from './facts/entries.ts'
 import { authorOf, firstRowOfStep, type Quorum, stateBefore } from './facts/servers.ts'
+import { stepAt } from './facts/steps.ts'
 import { faultStarts } from './facts/totals.ts'
 import { laneName, roleName } from './labels.ts'
 import {
@@ -89,6 +91,13 @@ function asObject(value: unknown): Args | null {
   return typeof value === 'object' && value !== null ? (value as Args) : null
 }
 
+const STEP_OUTCOMES: Readonly<Record<StepStatus, string>> = {
+  pass: 'This check ran, and it held.',
+  fail: 'This statement threw an error.',
+  interrupted: 'The run failed during this statement, for a reason that lies elsewhere.',
+  repeats: 'The later rounds run as usual. A step gets a row again if it fails.',
+}
+
 /** @param request the request's arguments, if the event is a reply. */
 export function explainEvent(
   timeline: Timeline,
@@ -97,6 +106,8 @@ export function explainEvent(
   request: Args | null,
 ): EventExplanation {
   if (timeline.isPartial) return explainPartial(timeline, row)
+  const status = stepAt(timeline, row)?.status
+  if (status) return { rule: null, knew: [STEP_OUTCOMES[status]], counted: [] }
   const ruleName = ruleAt(timeline, row, fields)
   const rule = ruleName && getPaperRule(ruleName)
   if (!timeline.isServer(timeline.lane[row] ?? 0)) return { rule, knew: [], counted: [] }

@@ -12,6 +12,15 @@ const KEY_NAMES: Readonly<Record<string, string>> = {
   Escape: 'Esc',
 }
 
+const STEPS_LEGEND =
+  'A row of code is a statement of the test, after its line number. ✓ marks a check ' +
+  'that ran and held, and ✕ a statement that threw. → gives what the statement ' +
+  'returned, or what it passed to expect.'
+
+const SCRIPTED_LEGEND =
+  'This test calls a server directly, and makes up the messages of all the others. If it ' +
+  'starts several, they have nothing to do with each other: 0#2 is its second server.'
+
 /** A dialog that lists the keyboard shortcuts. */
 export function helpDialog(commands: readonly KeyCommand[]): HTMLDialogElement {
   const rows = commands.flatMap(({ keys, does }) => [
@@ -31,13 +40,13 @@ export function helpDialog(commands: readonly KeyCommand[]): HTMLDialogElement {
 /** Explains the colors, letters and arrows to a newcomer. */
 export function renderLegend(
   chapter: string | null,
-  {
-    methods,
-    operations,
-    outsiders,
-  }: Pick<TimelineHeader, 'methods' | 'operations' | 'outsiders'>,
-  hasClients = operations.length > 0,
+  header: Pick<
+    TimelineHeader,
+    'methods' | 'operations' | 'outsiders' | 'steps' | 'isScripted'
+  >,
+  hasClients = header.operations.length > 0,
 ): HTMLElement {
+  const { methods, outsiders, steps, isScripted } = header
   return h(
     'details',
     { class: 'legend' },
@@ -53,6 +62,8 @@ export function renderLegend(
           'server’s role and term. Terms are Raft’s logical clock: a server that sees ' +
           'a higher term adopts it and becomes a follower.',
       ),
+      steps ? h('p', {}, STEPS_LEGEND) : null,
+      isScripted ? h('p', {}, SCRIPTED_LEGEND) : null,
       h(
         'dl',
         {},

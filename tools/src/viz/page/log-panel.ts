@@ -4,7 +4,7 @@ import { describeSkip } from '../../testlog/details.ts'
 import { escapeControlChars } from '../shared/text.ts'
 import { h } from './dom.ts'
 import { referenceNodes, skippedRetriesAt } from './facts/entries.ts'
-import { abbreviate, formatCount, isNumeric, roleName, serverLabel } from './labels.ts'
+import { abbreviate, formatCount, isNumeric, laneLabel, roleName } from './labels.ts'
 import { rangeText } from './narrative/moments.ts'
 import { abbreviateIndex } from './state-panel.ts'
 import {
@@ -62,9 +62,7 @@ export function renderLogs(
   row: number,
   options: LogPanelOptions,
 ): HTMLElement[] {
-  const servers = [...timeline.header.lanes.keys()]
-    .filter((lane) => timeline.isServer(lane))
-    .map((lane) => serverAt(timeline, lane, row))
+  const servers = timeline.clusterAt(row).map((lane) => serverAt(timeline, lane, row))
   const leader = servers
     .filter(({ role }) => role === 'Leader')
     .sort((a, b) => b.term - a.term)[0]
@@ -113,7 +111,7 @@ function serverAt(timeline: Timeline, lane: number, row: number): Server {
   return {
     id,
     lane,
-    label: serverLabel(timeline, id),
+    label: laneLabel(timeline, lane),
     role: roleName(role),
     term,
     state: timeline.stateAt(lane, row),

@@ -3,6 +3,7 @@ import { voteAt } from './facts/servers.ts'
 import {
   abbreviate,
   formatCount,
+  laneLabel,
   laneName,
   roleLetter,
   roleName,
@@ -12,17 +13,14 @@ import { NON_MEMBER_LABELS, type ServerSnapshot, type Timeline } from './timelin
 
 /** The state of each server after a row: role, term, vote and commit index. */
 export function renderStatePanel(timeline: Timeline, row: number): HTMLElement {
-  const servers = timeline.header.lanes.flatMap((lane, i) =>
-    lane.kind === 'server' && !timeline.isToCome(i, row)
-      ? [
-          {
-            id: lane.id,
-            label: serverLabel(timeline, lane.id),
-            now: timeline.snapshot(i, row),
-          },
-        ]
-      : [],
-  )
+  const servers = timeline
+    .clusterAt(row)
+    .filter((lane) => !timeline.isToCome(lane, row))
+    .map((lane) => ({
+      lane,
+      label: laneLabel(timeline, lane),
+      now: timeline.snapshot(lane, row),
+    }))
   return h(
     'section',
     {
@@ -47,7 +45,7 @@ export function renderStatePanel(timeline: Timeline, row: number): HTMLElement {
 }
 
 interface Server {
-  readonly id: number
+  readonly lane: number
   readonly label: string
   readonly now: ServerSnapshot
 }
@@ -98,14 +96,13 @@ function serverTable(
 ): HTMLElement {
   const head = ['', 'Role', 'Term', 'Voted for']
   if (timeline.hasLogs) head.push('Commit', 'Applied')
-  const rows = servers.map(({ id, label, now }) => {
+  const rows = servers.map(({ lane, label, now }) => {
     const { role, term, state } = now
     const roleLabel = h('span', { class: `role role-${roleName(role).toLowerCase()}` })
     roleLabel.append(
       h('b', { 'aria-hidden': 'true' }, roleLetter(role)),
       ` ${roleName(role)}`,
     )
-    const lane = timeline.laneOfServer(id)
     if (timeline.deposedAt(lane, row)) roleLabel.classList.add('deposed')
     const nonMember = timeline.outsiderAt(lane, row)
     if (nonMember) {

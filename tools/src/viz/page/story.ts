@@ -37,11 +37,14 @@ export function rowAtTime(timeline: Timeline, ms: number, tolerance = 0): number
     return rows
   }
   const exact = rowsWithin(TIME_PRECISION_MS)
-  const rows = exact.length > 0 ? exact : rowsWithin(tolerance)
+  const near = exact.length > 0 ? exact : rowsWithin(tolerance)
+  // A link means the same event whether or not the log has the test's steps.
+  const rows = near.filter((row) => timeline.event[row] !== EVENT['test-step'])
   return (
     storyOf(timeline).find(({ row }) => rows.includes(row))?.row ??
     rows.findLast((row) => isDecision(timeline, row)) ??
     rows[0] ??
+    near[0] ??
     Math.max(0, floorIndex(times, ms))
   )
 }

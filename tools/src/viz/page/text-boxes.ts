@@ -2,7 +2,7 @@
 
 /** The cells that have text and that an arrow can cross, and the texts in them. */
 const CELL_SELECTOR = '.cell.on, .cell:has(.mark)'
-const TEXT_SELECTOR = '.chip, .sign, .mark, .kind, .text, .gist'
+const TEXT_SELECTOR = '.chip, .sign, .mark, .kind, .text, .gist, .line-number'
 /** The label of an idle period, in px. Must match the CSS. */
 const BREAK_LABEL = { height: 22, indent: 10, font: '11.5px', letterSpacing: 0.23 }
 
@@ -13,6 +13,8 @@ export function textBoxes(
 ): DOMRect[] {
   const boxes: DOMRect[] = []
   for (const cell of rows.querySelectorAll(CELL_SELECTOR)) boxes.push(...lineBoxes(cell))
+  for (const step of rows.querySelectorAll('.step'))
+    boxes.push(step.getBoundingClientRect())
   context.font = `${BREAK_LABEL.font} ${getComputedStyle(rows).fontFamily}`
   for (const row of rows.querySelectorAll<HTMLElement>('[data-break]')) {
     const label = row.dataset.break ?? ''

@@ -240,7 +240,7 @@ export class Toolbar {
       .map(({ id }) => id)
     return this.menu(
       'Servers',
-      ids,
+      [...new Set(ids)],
       (id) => memberName(serverLabel(this.timeline, id)),
       'servers',
     )

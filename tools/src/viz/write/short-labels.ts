@@ -38,9 +38,12 @@ export function shortLabel(event: RunEvent, context: LabelContext): string | nul
 const FORMATTERS: Readonly<Record<KnownEvent, LabelFormatter>> = {
   note: () => null,
   // Without a seed this isn't a test, and the message says what is starting.
-  'test-start': ({ servers, seed }) =>
-    servers === undefined || seed === undefined ? null : pluralize(servers, 'server'),
+  'test-start': ({ servers, seed, scripted }) =>
+    servers === undefined || seed === undefined || scripted
+      ? null
+      : pluralize(servers, 'server'),
   'test-end': ({ status }) => (status ? RESULT_LABELS[status] : null),
+  'test-step': () => null,
   start: () => 'starts as follower',
   role: ({ role, term }) => {
     // The server was often a follower already, so the news is the term.

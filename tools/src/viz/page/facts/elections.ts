@@ -100,9 +100,12 @@ export function candidacyOf(timeline: Timeline, won: number): number {
 
 /** The other lanes that still act as leaders at a row. */
 export function rivalsAt(timeline: Timeline, row: number): number[] {
-  return [...timeline.header.lanes.keys()].filter(
-    (lane) => lane !== timeline.lane[row] && timeline.roleAt(lane, row) === ROLE.Leader,
-  )
+  return timeline
+    .clusterAt(row)
+    .filter(
+      (lane) =>
+        lane !== timeline.lane[row] && timeline.roleAt(lane, row) === ROLE.Leader,
+    )
 }
 
 /** The rows at which a leader became a follower. */

@@ -118,7 +118,7 @@ export function referenceNodes(
   to: number,
   leader?: number,
 ): Map<number, number> {
-  const lanes = [...timeline.header.lanes.keys()]
+  const lanes = timeline.clusterAt(row)
   const entriesOf = (lane: number) =>
     timeline.entries(timeline.logAt(lane, row), from, to)
   const counts = new Map<number, number>()

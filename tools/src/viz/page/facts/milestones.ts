@@ -143,7 +143,8 @@ class MilestoneFinder {
     const { timeline } = this
     if (!timeline.isLeader(row)) return
     const { before, after: to } = commitChange(timeline, row)
-    const from = Math.max(this.committed, before) + 1
+    // A scripted test's servers each have a log of their own.
+    const from = Math.max(timeline.header.isScripted ? 0 : this.committed, before) + 1
     if (to < from) return
     this.committed = to
     // Where there are clients, their operations say more than the entries do.

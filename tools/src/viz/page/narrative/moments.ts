@@ -1,6 +1,6 @@
 /** The moments of a story, how repeats collapse, and the words that they share. */
 
-import { serverLabel } from '../labels.ts'
+import { laneLabel } from '../labels.ts'
 import { floorIndex, type Timeline } from '../timeline.ts'
 
 /** Each kind's icon, most important first. */
@@ -171,7 +171,7 @@ export class MomentList {
 export function serverNames(timeline: Timeline, lanes: readonly number[]): string {
   const names = [...new Set(lanes)]
     .sort((a, b) => a - b)
-    .map((lane) => serverLabel(timeline, timeline.header.lanes[lane]?.id))
+    .map((lane) => laneLabel(timeline, lane))
   return `${names.length > 1 ? 'Servers' : 'Server'} ${listWords(names)}`
 }
 
