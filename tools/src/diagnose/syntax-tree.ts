@@ -103,7 +103,7 @@ export function nameOf(key: Node | null): string | null {
   return key?.type === 'Identifier' ? key.name : null
 }
 
-function childrenOf(node: Node): Node[] {
+export function childrenOf(node: Node): Node[] {
   return (visitorKeys[node.type] ?? [])
     .flatMap((key): Node | Node[] => Reflect.get(node, key))
     .filter(Boolean)

@@ -7,7 +7,7 @@ import { ROOT } from '../cli/root.ts'
 import { listParts } from '../parts/find.ts'
 import { type DotestOptions, parseDotestOptions } from './options.ts'
 import { printTestError } from './print.ts'
-import { DotestSession } from './session.ts'
+import { DotestSession, type ShowTimeline } from './session.ts'
 import { CancelledError, LoadError, PartTests } from './tests.ts'
 
 process.exitCode = await runMain(main)
@@ -16,7 +16,7 @@ async function main(): Promise<number> {
   let options = parseDotestOptions(process.argv, listParts(ROOT))
   redirectTempDir('raft-dotest-')
   const tests = await openTests(options)
-  const run = (show: (url: string) => Promise<void>) =>
+  const run = (show: ShowTimeline) =>
     reportLoadErrors(options.part, async () => {
       // Only once, so that --watch stays with its test when an edit moves it.
       if (options.cursor) {
@@ -26,8 +26,8 @@ async function main(): Promise<number> {
       return await new DotestSession(ROOT, options, tests, show).run()
     })
   try {
-    const open = async (url: string) => {
-      if (options.open) await openPage(url)
+    const open = async (url: string, mayOpen = true) => {
+      if (options.open && mayOpen) await openPage(url)
     }
     if (!options.watch) return await run(open)
     // Loaded lazily: the web server takes longer to load than most tests take to run.

@@ -7,7 +7,8 @@ import {
 } from '../testlog/configuration.ts'
 import { addedDetails } from '../testlog/details.ts'
 import { isKnownEvent, type State, type TestLogLine } from '../testlog/event.ts'
-import { prettyLine } from '../testlog/pretty.ts'
+import { prettyLine, STEP_COLUMN } from '../testlog/pretty.ts'
+import { instanceLabel, isTestSource, stepOf } from '../testlog/step.ts'
 import { FloodLimit } from './flood-limit.ts'
 import { Fold } from './fold.ts'
 import { type Importance, type RatedEvent, RoutineDetector } from './routine.ts'
@@ -34,6 +35,8 @@ const MAX_LISTED_COMMANDS = 5
 export type PrintMode = 'brief' | 'verbose' | 'piped' | 'stepping'
 
 export class LogPrinter {
+  /** Whether any test so far ran a cluster, as opposed to playing a server's peers. */
+  hasCluster = false
   private readonly mode: PrintMode
   private readonly limit = new FloodLimit(printVerbatim)
   /** The tests that have not ended. Their lines may be interleaved. */
@@ -77,9 +80,13 @@ export class LogPrinter {
   private begin(line: TestLogLine): TestPrinter {
     const name = fitToTerminal(colorize('bold', `${line.test}`))
     const heading = `${name}\n${colorize('dim', COLUMN_HEADER)}`
-    const test = new TestPrinter(line, this.mode, (text, isKept) =>
-      this.output(fitToTerminal(text, INDENT.length), heading, isKept),
+    const test = new TestPrinter(
+      line,
+      this.mode,
+      (text, isKept, column = INDENT.length) =>
+        this.output(fitToTerminal(text, column), heading, isKept),
     )
+    this.hasCluster ||= !line.scripted
     this.tests.set(line.test, test)
     return test
   }
@@ -91,14 +98,15 @@ export class LogPrinter {
   }
 }
 
-type Output = (text: string, isKept: boolean) => void
+/** @param column where a long line continues. */
+type Output = (text: string, isKept: boolean, column?: number) => void
 
 class TestPrinter {
   private readonly start: TestLogLine
   private readonly mode: PrintMode
   private readonly output: Output
   private readonly detector: RoutineDetector
-  private readonly states = new Map<number | undefined, State>()
+  private readonly states = new Map<string, State>()
   /** By index: the membership change in the entry that a leader last appended there. */
   private readonly changes = new Map<number | undefined, string>()
   private fold = new Fold()
@@ -110,7 +118,11 @@ class TestPrinter {
     this.output = output
     const part = Number(/part(\d+)/.exec(`${start.part}`)?.[1] ?? 0)
     // The other modes show each step of a round, as part 1 does.
-    this.detector = new RoutineDetector(mode === 'brief' ? part : 0)
+    const isScripted = start.scripted === true
+    this.detector = new RoutineDetector(
+      mode === 'brief' && !isScripted ? part : 0,
+      isScripted,
+    )
   }
 
   add(line: TestLogLine): void {
@@ -134,7 +146,8 @@ class TestPrinter {
   /** Prints the oldest of the events that are held back. */
   flush(count = this.detector.pending.length): void {
     const events = this.detector.pending.splice(0, count)
-    for (const event of events) this.counts[importanceOf(event)] += 1
+    for (const event of events)
+      if (event.line.event !== 'test-step') this.counts[importanceOf(event)] += 1
     const { client, detail, news } = this.counts
     const isShown = {
       routine: false,
@@ -167,38 +180,49 @@ class TestPrinter {
         this.output(colorize('dim', `${INDENT}… ${summary}`), false)
       this.fold = new Fold()
     }
-    this.output(this.format(line), isKept)
+    if (isTestSource(line.testSource)) {
+      const note = `the test is in ${line.testSource.file}`
+      this.output(colorize('dim', ' '.repeat(STEP_COLUMN) + note), true, STEP_COLUMN)
+    }
+    const column = line.event === 'test-step' ? STEP_COLUMN : undefined
+    this.output(this.format(line), isKept || stepOf(line) !== null, column)
     this.remember(line)
   }
 
   private format(line: TestLogLine): string {
-    const { server, index } = line
+    const { index } = line
     return prettyLine(line, {
       startTime: this.start.event === 'test-start' ? this.start.time : 0,
       color: useColor,
       change: line.event === 'apply' ? this.changes.get(index) : this.changeIn(line),
-      before: this.mode === 'verbose' ? undefined : (this.states.get(server) ?? {}),
+      before:
+        this.mode === 'verbose' ? undefined : (this.states.get(authorOf(line)) ?? {}),
     })
   }
 
   /** The membership change that a leader appends on this line. */
-  private changeIn({ event, server, role, entries }: TestLogLine): string | undefined {
+  private changeIn(line: TestLogLine): string | undefined {
+    const { event, role, entries } = line
     if (event !== 'append' || role !== 'Leader') return undefined
     const configuration = entryConfiguration(entries?.[0] ?? {})
-    const members = this.states.get(server)?.members
+    const members = this.states.get(authorOf(line))?.members
     return configuration ? describeMembershipChange(configuration, members) : undefined
   }
 
   private remember(line: TestLogLine): void {
-    const { event, server, role, state, fault, entries } = line
+    const { event, role, state, fault, entries } = line
     if (event === 'append' && role === 'Leader') {
       const change = this.changeIn(line)
       if (change) this.changes.set(entries?.[0]?.index, change)
       else this.changes.delete(entries?.[0]?.index)
     }
-    if (state) this.states.set(server, state)
-    if (fault?.kind === 'restart') this.states.delete(fault.peer)
+    if (state) this.states.set(authorOf(line), state)
+    if (fault?.kind === 'restart') this.states.delete(`${fault.peer}`)
   }
+}
+
+function authorOf({ server = -1, testInstance }: TestLogLine): string {
+  return instanceLabel(server, testInstance)
 }
 
 function importanceOf({

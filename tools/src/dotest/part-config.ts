@@ -13,7 +13,7 @@ import { preparePart } from './tests.ts'
 export function partConfig(folder: string): ViteUserConfig {
   const path = relativePath(ROOT, folder)
   const name = path.startsWith('..') ? basename(folder) : path
-  const { config: _, setupFiles, ...options } = preparePart(ROOT, path)
+  const { config: _, ...options } = preparePart(ROOT, path)
   if (process.env.RAFT_TESTS === 'quick') process.env.RAFT_SEEDS ||= '2'
   return {
     plugins: [guardPlugin(folder, name), movedTestSupport(), listScenarios()],
@@ -22,7 +22,7 @@ export function partConfig(folder: string): ViteUserConfig {
       name,
       // Outside the repository, Vitest would find another lockfile and wipe the shared cache.
       experimental: { fsModuleCache: false },
-      setupFiles: [join(import.meta.dirname, 'setup.ts'), ...setupFiles],
+      setupFiles: [join(import.meta.dirname, 'setup.ts')],
       tags: [{ name: 'slow' }, { name: 'exhaustive' }, { name: 'real-time' }],
       ...(skipsSlowTests(folder) && { tagsFilter: ['!slow'] }),
     },

@@ -6,6 +6,7 @@ import { operationIn } from '../testlog/command.ts'
 import { entryConfiguration } from '../testlog/configuration.ts'
 import type { Role, Rpc, TestLogLine } from '../testlog/event.ts'
 import { isHeartbeat, isRejection, rpcFamily } from '../testlog/rpc.ts'
+import { stepOf } from '../testlog/step.ts'
 
 /** What is routine from which part on, because an earlier chapter has taught it. */
 const FIRST_PART = { votes: 3, rounds: 4 }
@@ -39,6 +40,7 @@ export interface RatedEvent {
 export class RoutineDetector {
   readonly foldsRounds: boolean
   private readonly foldsVotes: boolean
+  private readonly isScripted: boolean
   /** The events that have not been printed yet. */
   readonly pending: RatedEvent[] = []
   /** By RPC ID. A reply doesn't include its request. */
@@ -52,8 +54,12 @@ export class RoutineDetector {
   private readonly roles = new Map<number | undefined, Role | undefined>()
   private hasFailed = false
 
-  /** @param part the number of the part that the test belongs to. */
-  constructor(part: number) {
+  /**
+   * @param part the number of the part that the test belongs to.
+   * @param isScripted the test feeds in every message, so no arrival is routine.
+   */
+  constructor(part: number, isScripted = false) {
+    this.isScripted = isScripted
     this.foldsRounds = part >= FIRST_PART.rounds
     this.foldsVotes = part >= FIRST_PART.votes
   }
@@ -68,6 +74,8 @@ export class RoutineDetector {
     if (line.rpc) this.rateMessage(event, line.rpc)
     else if (line.server === undefined) this.rateOutsider(event)
     else if (this.foldsRounds) event.importance = rateStep(line, previous?.line, oldRole)
+    if (stepOf(line) || (this.isScripted && line.event === 'receive'))
+      event.importance = 'news'
     if (this.foldsRounds) this.trackCampaign(event, previous, oldRole)
     if (previous && event.importance === 'news' && isEffect(line, previous.line))
       this.revealCause(previous)
@@ -171,7 +179,7 @@ export class RoutineDetector {
       if (isStop(event.line) && event.importance === 'routine') continue
       if (count >= FAILURE_CONTEXT && event.repeats) continue
       event.isBeforeFailure = true
-      count += 1
+      if (event.line.event !== 'test-step') count += 1
       if (count === 2 * FAILURE_CONTEXT) return
     }
   }

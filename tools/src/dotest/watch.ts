@@ -5,6 +5,7 @@ import { EXIT_USAGE } from '../cli/exit.ts'
 import { relativePath } from '../cli/platform.ts'
 import { colorize, printLine, printVerbatim } from '../cli/print.ts'
 import { FileWatcher } from './file-watcher.ts'
+import type { ShowTimeline } from './session.ts'
 import { startTimelineServer } from './timeline-server.ts'
 
 export interface WatchOptions {
@@ -12,7 +13,7 @@ export interface WatchOptions {
   readonly root: string
   readonly part: string
   /** Runs the test and passes its timeline's URL to `show`. @returns an exit code. */
-  readonly run: (show: (address: string) => Promise<void>) => Promise<number>
+  readonly run: (show: ShowTimeline) => Promise<number>
   /** Opens a page in the browser. */
   readonly open: (address: string) => Promise<void>
   /** Called on every save, even during a test, since the test may never end. */
@@ -25,13 +26,13 @@ export async function rerunOnSave(options: WatchOptions): Promise<number> {
   const watcher = new FileWatcher(join(root, part))
   let openedUrl: string | null = null
   let server: Awaited<ReturnType<typeof startTimelineServer>> | null = null
-  const show = async (timelineUrl: string) => {
+  const show = async (timelineUrl: string, mayOpen = true) => {
     server ??= await startTimelineServer(root)
     server.notifyNewRun()
     const address = server.urlFor(fileURLToPath(timelineUrl))
     printVerbatim(`live      ${address}`)
     // A page that is already open reloads itself.
-    if (openedUrl !== address) await open(address)
+    if (mayOpen && openedUrl !== address) await open(address)
     openedUrl = address
   }
   // Either of these would keep the process alive after an error.

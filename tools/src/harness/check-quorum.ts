@@ -2,11 +2,10 @@
  * A few scenarios expect a leader that is cut off to keep leading. An exercise may add
  * CheckQuorum, which makes it step down, so those expectations must not fail it.
  */
-import { pino } from 'pino'
 import { chai } from 'vitest'
 import { captureConsole, releaseConsole } from '../diagnose/learner-log.ts'
 import { keepingStaleTimerReport } from '../diagnose/stale-timers.ts'
-import { beginFault, type Part, Simulation } from '../simulator/index.ts'
+import { beginFault, type Part, Simulation, silentLogger } from '../simulator/index.ts'
 
 /** In each, the first check that CheckQuorum can fail must be an `expect`. */
 const ASSUME_NO_CHECK_QUORUM: readonly string[] = [
@@ -33,11 +32,15 @@ export function isDueToCheckQuorum(part: Part, test: string, error: unknown): bo
 
 /** Whether a leader keeps its term while it is connected, and steps down once it isn't. */
 function hasCheckQuorum(part: Part): boolean {
-  // This run must stay out of the test's log, where one-server.ts sends disabled loggers.
-  const logger = pino({}, { write() {} })
-  captureConsole(logger)
+  // This run must stay out of the test's log.
+  captureConsole(silentLogger)
   try {
-    const simulation = new Simulation({ part, size: 3, seed: 1, logger: () => logger })
+    const simulation = new Simulation({
+      part,
+      size: 3,
+      seed: 1,
+      logger: () => silentLogger,
+    })
     simulation.startAll()
     simulation.advance(WAIT_MS)
     const server = simulation.ids.find((id) => simulation.view(id).role === 'Leader')

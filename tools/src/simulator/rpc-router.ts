@@ -151,13 +151,17 @@ export class RpcRouter {
   private trace(id: number, event: MessageEvent, rpc: Rpc, reason?: string): void {
     if (!this.logger.isLevelEnabled('info')) return
     const fields = reason === undefined ? { rpc } : { rpc, reason }
-    this.getNode(id).trace(event, describeEvent(event, rpc, reason), fields)
+    this.getNode(id).trace(event, describeMessageEvent(event, rpc, reason), fields)
   }
 }
 
 type MessageEvent = 'send' | 'receive' | 'drop'
 
-function describeEvent(event: MessageEvent, rpc: Rpc, reason = ''): string {
+export function describeMessageEvent(
+  event: MessageEvent,
+  rpc: Rpc,
+  reason = '',
+): string {
   const { method, kind, from, to } = rpc
   const label = kind === 'request' ? method : `${method} reply`
   if (event === 'receive') return `receives ${label} from ${from}`

@@ -1,0 +1,116 @@
+/** Collects the values that a statement works with, without disturbing the test. */
+import { inspect, types } from 'node:util'
+import type { TestStep } from '../../testlog/step.ts'
+import type { StepSite } from './sites.ts'
+
+/** A loop without braces is one statement, so an expression can have several values. */
+const MAX_VALUES = 5
+const MAX_LENGTH = 160
+const MAX_DEPTH = 3
+const MAX_ITEMS = 8
+const MAX_STRING_LENGTH = 40
+
+type Label = StepSite['labels'][number]
+
+export class StepValues {
+  private readonly site: StepSite
+  private readonly texts = new Map<Label, (string | null)[]>()
+  private readonly latest = new Map<Label, unknown>()
+
+  constructor(site: StepSite) {
+    this.site = site
+  }
+
+  /** @param isWanted false if only a failure would show it, which saves formatting it. */
+  add(label: Label, value: unknown, isWanted: boolean): void {
+    this.latest.set(label, value)
+    const texts = this.texts.get(label) ?? []
+    if (!isWanted || texts.length > MAX_VALUES) return
+    // Formatted at once, since the statement may go on to change it.
+    this.texts.set(label, [...texts, this.format(label, value)])
+  }
+
+  get hasResult(): boolean {
+    return this.latest.has(null) && this.format(null, this.latest.get(null)) !== null
+  }
+
+  /** @param hasFailed leaves out the earlier rounds of a loop, which went well. */
+  describe(hasFailed: boolean): Pick<TestStep, 'result' | 'values'> {
+    const textOf = (label: Label): string | null => {
+      if (!this.latest.has(label)) return null
+      const texts = this.texts.get(label) ?? []
+      if (!hasFailed || texts.length === 1) return joinRounds(texts)
+      return this.format(label, this.latest.get(label))
+    }
+    const result = textOf(null)
+    const named = [...this.latest.keys()].flatMap((label) => {
+      const text = textOf(label)
+      return label === null || text === null || this.repeats(text, result)
+        ? []
+        : [[label, text]]
+    })
+    const isResultNews = result !== null && (hasFailed || !this.repeats(result, null))
+    return {
+      result: isResultNews ? result : undefined,
+      values: named.length > 0 ? Object.fromEntries(named) : undefined,
+    }
+  }
+
+  /** An object or an array takes too much room to be shown twice in one row. */
+  private repeats(text: string, result: string | null): boolean {
+    return /^[[{]/.test(text) && (text === result || this.site.code.includes(text))
+  }
+
+  /** @returns null for a value that says nothing, or that isn't safe to look at. */
+  private format(label: Label, value: unknown): string | null {
+    if (!isPlainData(value, 0)) return null
+    const { comparedFields, kind } = this.site
+    if (value === undefined && label === null) return null
+    const shown =
+      label === null && kind === 'check' ? pick(value, comparedFields) : value
+    const text = inspect(shown, {
+      depth: MAX_DEPTH,
+      breakLength: Number.POSITIVE_INFINITY,
+      compact: true,
+      maxArrayLength: MAX_ITEMS,
+      maxStringLength: MAX_STRING_LENGTH,
+    })
+      // As the source writes an array. Strings stay as they are.
+      .replace(/(['"`])(?:\\.|(?!\1).)*\1|\[ | \]/g, (match) => match.trim())
+    return text.length > MAX_LENGTH ? `${text.slice(0, MAX_LENGTH)}…` : text
+  }
+}
+
+function joinRounds(texts: readonly (string | null)[]): string | null {
+  if (texts.length === 0 || texts.includes(null)) return null
+  if (texts.length > MAX_VALUES) return [...texts.slice(0, MAX_VALUES), '…'].join(' | ')
+  return new Set(texts).size === 1 ? `${texts[0]}` : texts.join(' | ')
+}
+
+function pick(value: unknown, fields: readonly string[] | null): unknown {
+  if (!fields || !(value instanceof Object)) return value
+  return Object.fromEntries(fields.map((name) => [name, Reflect.get(value, name)]))
+}
+
+/**
+ * Never runs a getter or a proxy. Nor does it touch a promise, because `unawaited.ts`
+ * would take that for an `await`.
+ */
+function isPlainData(value: unknown, depth: number): boolean {
+  if (typeof value !== 'object' || value === null) return typeof value !== 'function'
+  const members = membersOf(value)
+  if (!members) return false
+  return depth > MAX_DEPTH || members.every((each) => isPlainData(each, depth + 1))
+}
+
+/** The members that would be printed. Null unless this is a collection or a record. */
+function membersOf(value: object): unknown[] | null {
+  if (types.isProxy(value)) return null
+  if (Array.isArray(value)) return value.slice(0, MAX_ITEMS)
+  if (types.isSet(value) || types.isMap(value)) return [...value].slice(0, MAX_ITEMS)
+  if (Object.getPrototypeOf(value) !== Object.prototype) return null
+  const fields = Object.values(Object.getOwnPropertyDescriptors(value))
+  return fields.every((field) => 'value' in field)
+    ? fields.map((field) => field.value)
+    : null
+}
