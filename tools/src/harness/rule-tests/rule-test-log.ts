@@ -103,8 +103,9 @@ function logRecoveredEntries(server: RuleTestServer, logger: Logger): void {
 function shorten(value: unknown, depth: number): unknown {
   if (typeof value === 'string') {
     if (value.length <= MAX_STRING_LENGTH) return value
-    const count = value.length.toLocaleString('en')
-    return `${value.slice(0, MAX_STRING_LENGTH / 10)}… (${count} characters)`
+    // The timeline would shorten any padding again, and report this string's length.
+    const start = value.slice(0, MAX_STRING_LENGTH / 10).replace(/(.)\1{4,}.*/s, '$1')
+    return `${start}… (${value.length.toLocaleString('en')} characters)`
   }
   if (!(value instanceof Object) || depth > MAX_DEPTH) return value
   if (Array.isArray(value)) return value.map((item) => shorten(item, depth + 1))

@@ -38,10 +38,10 @@ export function shortLabel(event: RunEvent, context: LabelContext): string | nul
 const FORMATTERS: Readonly<Record<KnownEvent, LabelFormatter>> = {
   note: () => null,
   // Without a seed this isn't a test, and the message says what is starting.
-  'test-start': ({ servers, seed, scripted }) =>
-    servers === undefined || seed === undefined || scripted
-      ? null
-      : pluralize(servers, 'server'),
+  'test-start': ({ servers, seed, scripted }) => {
+    if (servers === undefined || seed === undefined) return null
+    return scripted ? 'plays the peers' : pluralize(servers, 'server')
+  },
   'test-end': ({ status }) => (status ? RESULT_LABELS[status] : null),
   'test-step': () => null,
   start: () => 'starts as follower',
