@@ -85,7 +85,7 @@ export function addedDetails(line: TestLogLine): string {
 /** An RPC's arguments or the new state, and any added fields. */
 export function allDetails(line: TestLogLine): string {
   if (!isKnownEvent(line.event)) return addedDetails(line)
-  if (line.event === 'test-step') return describeStep(stepOf(line))
+  if (line.event === 'test-step') return withAdded(describeStep(stepOf(line)), line)
   if (line.event === 'invoke' || line.event === 'return') {
     const { f: _f, key: _key, outcome: _outcome, ...rest } = eventSpecificFields(line)
     return describeFields(rest)

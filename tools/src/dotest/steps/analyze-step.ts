@@ -25,7 +25,7 @@ export function analyzeStep(step: Step): StepAnalysis {
   const nodes = evaluatedNodes(step.node)
   const calls = nodes.filter((node) => node.type === 'CallExpression')
   const matcher = calls.find(expectOf)
-  const checks = calls.filter(isCheck)
+  const checks = outermost(calls.filter(isCheck))
   const [subject] = (matcher && expectOf(matcher)?.arguments) ?? []
   const result = subject ?? (step.use === 'condition' ? null : computedBy(step.node))
   const withAwait = (call: Node): Node =>
@@ -50,6 +50,13 @@ export function analyzeStep(step: Step): StepAnalysis {
 /** Parents come before their children. A callback may run at any time, so it is left out. */
 function evaluatedNodes(node: Node): Node[] {
   return isFunction(node) ? [] : [node, ...childrenOf(node).flatMap(evaluatedNodes)]
+}
+
+/** In `expect(h.checkSingleLeader()).rejects`, the outer check decides what should happen. */
+function outermost(checks: readonly CallExpression[]): CallExpression[] {
+  return checks.filter((inner) =>
+    checks.every((outer) => outer === inner || !evaluatedNodes(outer).includes(inner)),
+  )
 }
 
 function kindOf({ node, use }: Step, nodes: readonly Node[]): StepKind {

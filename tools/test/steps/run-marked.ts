@@ -1,0 +1,68 @@
+/** Runs a test file's source with its steps marked, against a stand-in for the harness. */
+import { transformSync } from 'esbuild'
+import { expect } from 'vitest'
+import { markSteps } from '../../src/dotest/steps/mark-steps.ts'
+import { StepRecorder } from '../../src/harness/steps/recorder.ts'
+import { describeStep, stepMark } from '../../src/testlog/step.ts'
+
+export async function runSource(source: string, isMarked = true) {
+  const lines = []
+  const effects = []
+  let time = 0
+  const recorder = new StepRecorder()
+  const log = recorder.log.attach({
+    destination: { write: (line) => lines.push(JSON.parse(line)) },
+    test: 'a test',
+    clock: { now: () => time },
+    isRealTime: false,
+  })
+  const emit = (event: string, msg: string) =>
+    log.write(JSON.stringify({ time, test: 'a test', event, msg }))
+  const h = {
+    note(value) {
+      effects.push(value)
+      return value
+    },
+    submit(command) {
+      emit('submit', `submits ${command}`)
+      return 7
+    },
+    crash: (id) => emit('fault', `${id} crashes`),
+    async sleep(ms) {
+      time += ms
+      emit('timer', 'times out')
+    },
+    async checkLeader() {
+      await h.sleep(100)
+      return { id: 1 }
+    },
+    async checkViolated() {
+      await h.sleep(100)
+      throw Object.assign(new Error('two leaders'), { invariant: 'Election Safety' })
+    },
+  }
+  const bodies = []
+  const scenario = (_name, _size, body) => bodies.push(body)
+  const marked = isMarked ? markSteps(source, 'a.test.ts').code : source
+  const { code } = transformSync(marked, { loader: 'ts' })
+  new Function('scenario', 'expect', '__raftSteps', code)(scenario, expect, recorder)
+  emit('test-start', 'starts')
+  let error = null
+  try {
+    await bodies[0](h)
+  } catch (thrown) {
+    error = thrown
+  }
+  recorder.log.detach()
+  const rows = lines
+    .slice(1)
+    .map(({ step, msg }) =>
+      step ? `${step.line} ${stepMark(step)}${msg} ${describeStep(step)}`.trim() : msg,
+    )
+  return { rows, lines, effects, error, marked }
+}
+
+/** The body starts on line 1. */
+export function scenarioOf(body: string): string {
+  return `scenario('a test', 3, async (h) => { ${body}\n})`
+}
