@@ -83,14 +83,14 @@ test('a failure is blamed on its statement, and not on the cleanup', async () =>
   expect(rows.filter((row) => row.includes('✕'))).toEqual(['1 ✕ expect(1).toBe(2) → 1'])
 })
 
-test('showing a value runs no getter, and touches no promise', async () => {
+test('showing a value runs no getter and no proxy', async () => {
   const { effects, rows } = await runSource(
     scenarioOf(`const spy = { get x() { return h.note('getter') } }
-      const promise = new Proxy(Promise.resolve(), { get: () => h.note('proxy') })
-      Array.of(spy, promise)`),
+      const proxy = new Proxy({}, { ownKeys: () => h.note([]) })
+      Array.of(spy, proxy)`),
   )
   expect(effects).toEqual([])
-  expect(rows).toEqual(['3 Array.of(spy, promise)'])
+  expect(rows).toEqual(['3 Array.of(spy, proxy)'])
 })
 
 describe('a function in the same file', () => {
