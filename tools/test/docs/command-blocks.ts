@@ -105,7 +105,11 @@ export function firstMismatch(
 }
 
 function lineToRegExp(line: string): RegExp {
-  const literals = line.trimEnd().split('…').map(escapeRegExp)
+  // After `line …`, spaces only keep the columns aligned.
+  const literals = line
+    .trimEnd()
+    .split(/…(?: {2,})?/)
+    .map(escapeRegExp)
   return new RegExp(`^${literals.join('.*')}\\s*$`)
 }
 
