@@ -34,12 +34,12 @@ async function failureOf(
   return failure as GradeFailure
 }
 
-/** Without what depends on how the run was started: its title, command and stack. */
+/** Without what depends on how the run was started: its title, paths and stack. */
 function eventsOf(log: string): string[] {
   const lines = readFileSync(log, 'utf8').trimEnd().split('\n')
   return lines.map((line) => {
     const { test: _, part: __, replay: ___, error: ____, ...event } = JSON.parse(line)
-    return JSON.stringify(event)
+    return JSON.stringify({ ...event, testSource: event.testSource?.excerpts })
   })
 }
 

@@ -37,8 +37,8 @@ export function analyzeStep(step: Step): StepAnalysis {
     result: result?.type === 'SpreadElement' ? null : result,
     named: calls
       .flatMap((call): readonly Node[] =>
-        // The second argument of `expect` only words the failure.
-        isExpect(call) ? [] : call.arguments,
+        // A variable as the second argument of `expect` says which case this is.
+        isExpect(call) ? call.arguments.slice(1).filter(nameOf) : call.arguments,
       )
       .filter(isOpaque)
       .sort((a, b) => a.start - b.start),

@@ -48,8 +48,10 @@ export function addElections(timeline: Timeline, moments: MomentList): void {
     const describe = (lanes: readonly number[]) =>
       serverNames(timeline, lanes) + predicate
     const reports = rows.map((row) => lastRowOfStep(timeline, row))
+    // A scripted test's servers don't campaign against each other.
+    const key = timeline.header.isScripted ? `${lane}${predicate}` : predicate
     moments
-      .group(predicate, 'campaign', reports[0] ?? 0, 'stretch', describe, reports.at(-1))
+      .group(key, 'campaign', reports[0] ?? 0, 'stretch', describe, reports.at(-1))
       .push(lane)
   }
   for (const { lane, rows, fault } of repeatedPreVotes(timeline)) {
