@@ -26,6 +26,18 @@ test('an action precedes its events, and a check that waits follows them', async
   ])
 })
 
+test('a statement of several lines is shown on one', async () => {
+  const [row] = await rowsOf(`h
+    .note({
+      // A comment.
+      a: 1,
+      ...[
+        2,
+      ],
+    })`)
+  expect(row).toContain('1 h.note({ a: 1, ...[2] })')
+})
+
 test('a fault has one row, unless a helper function caused it', async () => {
   expect(await rowsOf('h.crash(2)')).toEqual(['1 2 crashes'])
   const helper = 'const both = () => [h.crash(0), h.crash(1)]; both()'

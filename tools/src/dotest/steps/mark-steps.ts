@@ -115,7 +115,7 @@ class FileMarker {
     const code = this.text
       .slice(start, end)
       .replace(/^\s*\/\/.*$/gm, '')
-      .replace(/(?<=[([])\s*\n\s*|,?\s*\n\s*(?=[)\].])/g, '')
+      .replace(/(?<=[([])\s*\n\s*|,?\s*\n\s*(?=[)\]]|\.\w)/g, '')
       .replace(/,\s*\n\s*(?=})|\s*\n\s*/g, ' ')
       .replace(/;?\s*$/, '')
     return code.length > MAX_CODE_LENGTH ? `${code.slice(0, MAX_CODE_LENGTH)}…` : code
