@@ -31,7 +31,10 @@ export function markSteps(text: string, file: string): { code: string; map: stri
   const marker = new FileMarker(text, file)
   for (const body of findTestBodies(walk(text, file), text)) marker.markBody(body)
   const { code } = marker
-  return { code: code.toString(), map: code.generateMap({ hires: true }).toString() }
+  return {
+    code: code.toString(),
+    map: code.generateMap({ hires: 'boundary' }).toString(),
+  }
 }
 
 class FileMarker {
@@ -58,7 +61,9 @@ class FileMarker {
         : findSteps(node).map((step, i) => this.mark(step, i, node)),
     }
     // A declaration is hoisted, so it works even if the body runs while the file loads.
-    this.code.append(`\nfunction __raftBody${id}() { return ${JSON.stringify(site)} }`)
+    // The later compilers get through a string much faster than through an object literal.
+    const json = JSON.stringify(JSON.stringify(site))
+    this.code.append(`\nfunction __raftBody${id}() { return JSON.parse(${json}) }`)
   }
 
   private wrapBody({ body }: FunctionNode, enter: string): void {
