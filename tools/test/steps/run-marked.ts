@@ -3,11 +3,12 @@ import { transformSync } from 'esbuild'
 import { expect } from 'vitest'
 import { markSteps } from '../../src/dotest/steps/mark-steps.ts'
 import { StepRecorder } from '../../src/harness/steps/recorder.ts'
+import type { TestLogLine } from '../../src/testlog/event.ts'
 import { describeStep, stepMark } from '../../src/testlog/step.ts'
 
 export async function runSource(source: string, isMarked = true) {
-  const lines = []
-  const effects = []
+  const lines: TestLogLine[] = []
+  const effects: unknown[] = []
   let time = 0
   const recorder = new StepRecorder()
   const log = recorder.log.attach({
@@ -19,16 +20,16 @@ export async function runSource(source: string, isMarked = true) {
   const emit = (event: string, msg: string) =>
     log.write(JSON.stringify({ time, test: 'a test', event, msg }))
   const h = {
-    note(value) {
+    note(value: unknown) {
       effects.push(value)
       return value
     },
-    submit(command) {
+    submit(command: unknown) {
       emit('submit', `submits ${command}`)
       return 7
     },
-    crash: (id) => emit('fault', `${id} crashes`),
-    async sleep(ms) {
+    crash: (id: number) => emit('fault', `${id} crashes`),
+    async sleep(ms: number) {
       time += ms
       emit('timer', 'times out')
     },
@@ -41,17 +42,18 @@ export async function runSource(source: string, isMarked = true) {
       throw Object.assign(new Error('two leaders'), { invariant: 'Election Safety' })
     },
   }
-  const bodies = []
-  const scenario = (_name, _size, body) => bodies.push(body)
+  type Body = (harness: typeof h) => unknown
+  const bodies: Body[] = []
+  const scenario = (_name: string, _size: number, body: Body) => bodies.push(body)
   const marked = isMarked ? markSteps(source, 'a.test.ts').code : source
   const { code } = transformSync(marked, { loader: 'ts' })
   new Function('scenario', 'expect', '__raftSteps', code)(scenario, expect, recorder)
   emit('test-start', 'starts')
-  let error = null
+  let error: Error | null = null
   try {
-    await bodies[0](h)
+    await (bodies[0] as Body)(h)
   } catch (thrown) {
-    error = thrown
+    error = thrown as Error
   }
   recorder.log.detach()
   const rows = lines

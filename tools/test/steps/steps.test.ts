@@ -85,7 +85,7 @@ describe('a tick', () => {
 
 test('a violated invariant blames no statement', async () => {
   const { rows, error } = await runSource(scenarioOf('await h.checkViolated()'))
-  expect(error.invariant).toBe('Election Safety')
+  expect(error).toMatchObject({ invariant: 'Election Safety' })
   expect(rows).toEqual(['times out', '1 await h.checkViolated() was still running'])
 })
 
@@ -116,7 +116,7 @@ describe('a function in the same file', () => {
   ])('is the body of %s, but its own calls are not followed', async (definition) => {
     const { rows, lines } = await runSource(FUNCTIONS + definition)
     expect(rows).toEqual(['1 h.submit(1) → 7', 'submits 1', '1 helper(h)'])
-    expect(lines[1].testSource.excerpts.at(-1).text).toContain('async function body')
+    expect(lines[1]?.testSource?.excerpts.at(-1)?.text).toContain('async function body')
   })
 
   test('is not the body of a test that does more', async () => {
@@ -130,8 +130,8 @@ test('a file with a syntax error is left for the compiler to report', () => {
   expect(markSteps(source, 'a.test.ts').code).toBe(source)
 })
 
-const { statement } = fc.letrec((tie) => {
-  const format = (...templates) =>
+const { statement } = fc.letrec<{ statement: string }>((tie) => {
+  const format = (...templates: string[]) =>
     fc
       .tuple(fc.constantFrom(...templates), tie('statement'), tie('statement'))
       .map(([template, a, b]) => template.replace('$a', a).replace('$b', b))
@@ -171,7 +171,8 @@ test('markers change neither what a test does, nor its order, nor its lines', as
       const [plain, marked] = [await runSource(source, false), await runSource(source)]
       expect(marked.effects).toEqual(plain.effects)
       expect(marked.error?.message).toBe(plain.error?.message)
-      const events = ({ lines }) => lines.filter(({ event }) => event !== 'test-step')
+      const events = ({ lines }: typeof plain) =>
+        lines.filter(({ event }) => event !== 'test-step')
       expect(events(marked)).toEqual(events(plain))
       const body = marked.marked.slice(0, marked.marked.indexOf('\nfunction __raftBody'))
       expect(body.split('\n').length).toBe(source.split('\n').length)

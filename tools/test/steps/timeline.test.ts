@@ -21,7 +21,7 @@ test.each([3, { line: '3' }, { line: 3, status: 'odd' }, { line: 3, values: { a:
   'a learner’s own field step: %j is not a statement',
   async (step) => {
     const { timeline } = await pageOf(logOf({ step }, { step: { line: 4 } }))
-    expect(timeline.header.steps.map(({ line }) => line)).toEqual([4])
+    expect(timeline.header.steps?.map(({ line }) => line)).toEqual([4])
   },
 )
 
@@ -36,7 +36,7 @@ test('a rule test’s servers are checked one by one', async () => {
     )
     const { lanes, analysis } = (await pageOf(log)).timeline.header
     expect(lanes.map(({ label }) => label).slice(1)).toEqual(['0', '0#2'])
-    return analysis.violations.map(({ invariant }) => invariant)
+    return analysis?.violations.map(({ invariant }) => invariant)
   }
   expect(await violationsWith({ testInstance: 2 })).toEqual([])
   expect(await violationsWith({})).toEqual(['Monotonic Term'])
