@@ -46,6 +46,21 @@ describe('a log from the Go original', () => {
     expect(timeline.term[requestRow]).toBe(0)
   })
 
+  test('a restarted server is a follower with the log that it had', async () => {
+    const restart = [
+      '[TEST] Crash 0',
+      '[0] becomes Dead',
+      '[TEST] Restart 0',
+      '[0] listening at [::]:4002',
+    ]
+    const lines = restart.map((line) => `10:00:00.510000 ${line}\n`).join('')
+    const { timeline } = await pageOf(ELECTION_LOG.replace('--- PASS', `${lines}$&`))
+    const [lane, end] = [timeline.laneOfServer(0), timeline.rows - 1]
+    expect(timeline.roleAt(lane, findRow(timeline, 'becomes Dead'))).toBe(4)
+    expect(timeline.snapshot(lane, end)).toMatchObject({ role: 1, term: 1 })
+    expect(timeline.lastIndexAt(lane, end)).toBe(0)
+  })
+
   test('RPCs are matched by sender, receiver and contents, and marked as inferred', async () => {
     const { timeline } = await pageOf(ELECTION_LOG)
     const rows = Array.from({ length: timeline.rows }, (_, row) => row)

@@ -94,6 +94,7 @@ export class GoCluster {
       event,
       server: id,
       msg: text,
+      ...(event === 'start' && { role: 'Follower' }),
       ...(role && { role }),
       ...(entries && { entries }),
       ...(term !== undefined && !isStray && !isStale && { term }),
