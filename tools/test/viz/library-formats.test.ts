@@ -344,3 +344,19 @@ test.each([etcd, hashicorp])(
     fc.assert(property, seeded(200))
   },
 )
+
+test.each([
+  ['MsgAppResp', '00.001', 'changed leader from a1 to b2', undefined],
+  ['MsgVoteResp', '00.001', 'elected leader b2', undefined],
+  ['MsgVoteResp', '00.080', 'elected leader b2', 'b2'],
+  ['MsgHeartbeat', '00.001', 'changed leader from a1 to b2', 'b2'],
+])('after a %s, etcd’s line at %s, “%s”, proves leader %s', (type, at, text, leader) => {
+  const parser = etcd.createParser({})
+  const [, , last] = [
+    `00.000 I | raft: a1 [term: 2] received a ${type} message with higher term from b2 [term: 3]`,
+    '00.000 I | raft: a1 became follower at term 3',
+    `${at} I | raft: raft.node: a1 ${text} at term 3`,
+  ].map((line) => parser.parse(`2025-01-01 10:00:${line}`, null))
+  expect(last).toMatchObject({ term: 3 })
+  expect(last?.knownLeader).toBe(leader)
+})
