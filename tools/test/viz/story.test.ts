@@ -41,7 +41,7 @@ test('a story has the faults, leaders, lost entries and recoveries in order', as
       [
         '^Server 1 became leader of term 1',
         'Server 1 was isolated',
-        'accepted entry 2 \\(“lost command”\\), but did not commit it in term 1',
+        'accepted entry 2 \\(“lost command”\\), but never learned in term 1 whether it committed',
         'became leader of term 2, before server 1 had stepped down',
         'Server 1 removed entry 2 \\(“lost command”\\) from the log',
         'restarted and recovered entries 1 and 2 from disk',

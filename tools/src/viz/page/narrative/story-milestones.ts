@@ -64,10 +64,13 @@ export function addMilestone(
     })
   } else if (milestone.kind === 'stuck') {
     const { entry, isCommitted } = milestone
-    const when = isCommitted ? 'for a while' : `in term ${entry.term}`
-    group(`accept ${lane} ${when}`, 'log', row, (lastRow) => {
+    group(`accept ${lane} ${isCommitted || entry.term}`, 'log', row, (lastRow) => {
       const entries = describeEntries(timeline, lane, lastRow, entry.index)
-      return `${name()} accepted ${entries}, but did not commit ${lastRow > row ? 'them' : 'it'} ${when}`
+      // An entry can be committed without its leader knowing.
+      const knowledge = isCommitted
+        ? `did not see ${lastRow > row ? 'them' : 'it'} commit for a while`
+        : `never learned in term ${entry.term} whether ${lastRow > row ? 'they' : 'it'} committed`
+      return `${name()} accepted ${entries}, but ${knowledge}`
     })
   } else if (milestone.kind === 'snapshot') {
     group('taken', 'snapshot', milestone, (last, all) => {
@@ -138,7 +141,7 @@ function describeChange(
 ): string {
   const name = server === authorOf(timeline, row) ? 'itself' : `server ${server}`
   if (!isCommitted)
-    return `proposed to ${verb} ${name}, but did not commit the change in that term`
+    return `proposed to ${verb} ${name}, but never learned in that term whether the change committed`
   return `${verb === 'add' ? 'added' : 'removed'} ${name}, making the members {${membersAt(timeline, row).join(', ')}}`
 }
 
