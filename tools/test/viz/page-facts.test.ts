@@ -1,6 +1,9 @@
+import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { seeded } from '../../src/harness/seeded.ts'
 import { explainEvent, parseEventFields } from '../../src/viz/page/explanation.ts'
 import { durationText } from '../../src/viz/page/format-numbers.ts'
+import { abbreviate } from '../../src/viz/page/labels.ts'
 import { RowLayout } from '../../src/viz/page/layout.ts'
 import { MemberIds } from '../../src/viz/page/member-ids.ts'
 import { MemberHashes } from '../../src/viz/write/member-hashes.ts'
@@ -58,4 +61,37 @@ test('Figure 3 explains a violated invariant, but not a Go assertion', async () 
   expect(await sourceOfRule(go)).toBeUndefined()
   const violation = { event: 'check', invariant: 'Election Safety', msg: 'two leaders' }
   expect(await sourceOfRule(logOf(violation))).toBe('Figure 3')
+})
+
+test.each([
+  ['AppendEntries', { prevLogIndex: 0, prevLogTerm: 0 }, 'any log passes'],
+  ['AppendEntries', { prevLogIndex: 0, prevLogTerm: 1 }, 'which no log has'],
+  ['AppendEntries', { prevLogIndex: -1, prevLogTerm: 0 }, 'which no log has'],
+  ['RequestVote', { lastLogIndex: 0, lastLogTerm: 0 }, 'is empty, so it is as up'],
+  ['RequestVote', { lastLogIndex: 0, lastLogTerm: 1 }, 'so it is more up to date'],
+])('%s with %o is explained by “%s”', async (method, args, phrase) => {
+  const rpc = { id: '1', method, kind: 'request', from: 1, to: 0, args }
+  const log = logOf({ event: 'receive', server: 0, rpc })
+  const { timeline } = await pageOf(log)
+  const { knew } = explainEvent(timeline, 0, parseEventFields(log), null)
+  expect(knew.join(' ')).toContain(phrase)
+})
+
+test('shortened names keep the part that differs', () => {
+  const shorten = (...labels: string[]) => {
+    const lanes = labels.map((label, id) => ({ kind: 'server' as const, id, label }))
+    return labels.map((label) => abbreviate(label, lanes))
+  }
+  expect(shorten('a-long-name-1', 'a-long-name-2')).toEqual([
+    'a-lo…name-1',
+    'a-lo…name-2',
+  ])
+  expect(shorten('vm-10-0-11.example.test', 'vm-10-0-117.example.test')).toEqual([
+    '…-0-11.exa…',
+    '…-0-117.ex…',
+  ])
+  const middles = fc.uniqueArray(fc.stringMatching(/^[ab1.]{0,30}$/), { maxLength: 7 })
+  const areDistinct = (all: string[]) =>
+    new Set(shorten(...all.map((each) => `host${each}.example`))).size === all.length
+  fc.assert(fc.property(middles, areDistinct), seeded(200))
 })

@@ -180,7 +180,7 @@ function serverHead(timeline: Timeline, server: Server, row: number): HTMLElemen
   return h(
     'th',
     { scope: 'row' },
-    isNumeric(label) ? `S${label} ` : `${abbreviate(label)} `,
+    isNumeric(label) ? `S${label} ` : `${abbreviate(label, timeline.header.lanes)} `,
     role === 'Unknown'
       ? null
       : h('span', { class: `role role-${role.toLowerCase()}${deposed}` }, status),

@@ -1,6 +1,6 @@
 import { ROLES } from '../shared/page-format.ts'
 import { h, listen } from './dom.ts'
-import { abbreviate, durationText, formatCount, roleName } from './labels.ts'
+import { abbreviate, durationText, formatCount, laneLabel, roleName } from './labels.ts'
 import { MOMENT_ICONS, type MomentKind } from './narrative/moments.ts'
 import { storyOf } from './story.ts'
 import { floorIndex, NONE, type Timeline } from './timeline.ts'
@@ -152,11 +152,9 @@ export class Overview {
       element.style.height = `${height}px`
       return element
     }
+    const all = this.timeline.header.lanes
     const lanes = this.serverLanes.map((lane) =>
-      makeLabel(
-        abbreviate(this.timeline.header.lanes[lane]?.label ?? ''),
-        this.laneHeight,
-      ),
+      makeLabel(abbreviate(laneLabel(this.timeline, lane), all), this.laneHeight),
     )
     const names = [
       makeLabel('Terms', TERMS_HEIGHT + GAP),

@@ -94,6 +94,7 @@ function serverTable(
   servers: readonly Server[],
   row: number,
 ): HTMLElement {
+  const { lanes } = timeline.header
   const head = ['', 'Role', 'Term', 'Voted for']
   if (timeline.hasLogs) head.push('Commit', 'Applied')
   const rows = servers.map(({ lane, label, now }) => {
@@ -110,7 +111,7 @@ function serverTable(
       roleLabel.append(h('small', {}, ` ${NON_MEMBER_LABELS[nonMember.kind]}`))
     }
     const cells = [
-      h('th', { scope: 'row', title: label }, abbreviate(label)),
+      h('th', { scope: 'row', title: label }, abbreviate(label, lanes)),
       h('td', {}, roleLabel),
       h(
         'td',
@@ -120,7 +121,7 @@ function serverTable(
       h(
         'td',
         { class: 'number' },
-        abbreviate(serverLabel(timeline, voteAt(timeline, lane, row) ?? '–')),
+        abbreviate(serverLabel(timeline, voteAt(timeline, lane, row) ?? '–'), lanes),
       ),
     ]
     if (timeline.hasLogs) {

@@ -82,7 +82,7 @@ export function compareCandidate(
   row: number,
   candidate: Position | null,
 ): 'behind' | 'equal' | 'ahead' {
-  const empty = { index: NONE, term: NONE }
+  const empty = { index: timeline.first - 1, term: timeline.first - 1 }
   const own = lastEntry(timeline, timeline.lane[row] ?? 0, row) ?? empty
   const { index, term } = candidate ?? empty
   const lead = term - own.term || index - own.index

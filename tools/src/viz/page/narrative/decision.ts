@@ -60,7 +60,7 @@ function describeTerm(timeline: Timeline, row: number, { term }: Args): string {
 function describeCandidate(timeline: Timeline, row: number, args: Args): string {
   const { lastLogIndex: index, lastLogTerm: term } = args
   if (typeof index !== 'number' || typeof term !== 'number') return ''
-  const last = index < timeline.first ? null : { index, term }
+  const last = isLogStart(timeline, index, term) ? null : { index, term }
   const end = last ? `ends with entry ${index} of term ${term}` : 'is empty'
   const verdicts = {
     behind: 'the voter’s is more up to date',
@@ -70,11 +70,19 @@ function describeCandidate(timeline: Timeline, row: number, args: Args): string 
   return `The candidate’s log ${end}, so ${verdicts[compareCandidate(timeline, row, last)]}.`
 }
 
+/** Whether a request names the place before the first entry. A bug can get half of it wrong. */
+function isLogStart({ first }: Timeline, index: number, term: number): boolean {
+  return index === first - 1 && term === first - 1
+}
+
 function describeConsistency(timeline: Timeline, row: number, args: Args): string {
   const { prevLogIndex: index, prevLogTerm: term } = args
   if (typeof index !== 'number' || typeof term !== 'number') return ''
-  if (index < timeline.first)
+  const start = timeline.first - 1
+  if (isLogStart(timeline, index, term))
     return 'The request starts at the beginning of the log, so any log passes the consistency check.'
+  if (index <= start)
+    return `The request follows entry ${index} of term ${term}, which no log has: the beginning of a log is index ${start}, term ${start}.`
   const lane = timeline.lane[row] ?? 0
   const verdicts = {
     match: ', which the server has',
