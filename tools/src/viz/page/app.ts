@@ -2,6 +2,7 @@ import { renderBanner } from './banner.ts'
 import { sheetHandle } from './bottom-sheet.ts'
 import { findCause, nextInChain } from './causes.ts'
 import { h } from './dom.ts'
+import { isLoss } from './facts/messages.ts'
 import {
   applyFilters,
   defaultFilters,
@@ -63,6 +64,8 @@ export class App {
   private knownHash: string | null = null
   private hashTimer = 0
   private searchCount = 0
+  /** By row, a 1 if its raw line matches a search for a field. */
+  private fieldMatches: Uint8Array | null = null
 
   private readonly overview: Overview
   private readonly toolbar: Toolbar
@@ -221,8 +224,15 @@ export class App {
     overviewFold.suggest(false)
     logsFold.suggest(false)
     if (this.selected === 0) logsFold.suggest(lacksRoomFor(WANTED_EVENTS_IN_VIEW))
-    overviewFold.suggest(lacksRoomFor(WANTED_EVENTS_IN_VIEW))
+    overviewFold.suggest(lacksRoomFor(WANTED_EVENTS_IN_VIEW) || this.isTableSqueezed)
     if (lacksRoomFor(MIN_EVENTS_IN_VIEW)) logsFold.suggest(true)
+  }
+
+  /** Whether the panels below the table leave it less than half of the window. */
+  private get isTableSqueezed(): boolean {
+    const { offsetWidth, offsetHeight } = this.table.element
+    const isAbove = offsetWidth === this.main.clientWidth
+    return isAbove && offsetHeight < Math.min(innerHeight / 2, this.layout.height)
   }
 
   private async setFilters(filters: Partial<Filters>): Promise<void> {
@@ -232,14 +242,19 @@ export class App {
   }
 
   private async refilter(): Promise<void> {
-    const { timeline, filters } = this
     this.searchCount += 1
     const searchId = this.searchCount
-    const query = fieldQuery(filters.text)
+    const query = fieldQuery(this.filters.text)
     const matches = query === null ? null : await this.rawLines.find(query)
     // A newer search has superseded this one.
     if (searchId !== this.searchCount) return
-    this.filtered = applyFilters(timeline, filters, matches)
+    this.fieldMatches = matches
+    this.filterRows()
+  }
+
+  private filterRows(): void {
+    const { timeline, filters, fieldMatches, selected, pinned } = this
+    this.filtered = applyFilters(timeline, filters, fieldMatches, [selected, ...pinned])
     this.table.fitLanesTo(this.filtered.rows)
     this.overview.setFound(this.filtered.found)
     this.relayout()
@@ -262,11 +277,9 @@ export class App {
   private relayout(): void {
     this.viewMode = this.chosenViewMode ?? this.table.lookThatFits
     this.layout = this.newLayout(this.table.rowHeightOf(this.viewMode))
-    this.table.show(this.layout, this.viewMode, this.filters.servers, {
-      rows: this.filtered.found,
-      text: this.filters.text,
-    })
     const { filters, filtered, spacing, viewMode } = this
+    const matches = { rows: filtered.found, text: filters.text }
+    this.table.show(this.layout, viewMode, filters.servers, matches, filtered.losses)
     this.toolbar.show({
       filters,
       filtered,
@@ -304,6 +317,9 @@ export class App {
   private select(row: number, withSummary = false): void {
     this.stopFollowing()
     this.setSelected(row, withSummary)
+    const isHidden = this.layout.rows[this.layout.positionOf(row)] !== row
+    // A link to a folded loss gives it a row.
+    if (isHidden && isLoss(this.timeline, row)) this.filterRows()
     this.table.reveal(row)
   }
 

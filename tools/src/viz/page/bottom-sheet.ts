@@ -2,7 +2,7 @@ import { h, listen } from './dom.ts'
 
 /** The share of the screen that the details take on a phone. */
 const MIN_PERCENT = 8
-const DEFAULT_PERCENT = 40
+const USUAL_PERCENT = 40
 const MAX_PERCENT = 88
 const STEP_PERCENT = 10
 /** A pointer that moves no farther than this counts as a tap. */
@@ -23,18 +23,26 @@ export function sheetHandle(main: HTMLElement): HTMLElement {
     'aria-orientation': 'horizontal',
     'aria-valuemin': MIN_PERCENT,
     'aria-valuemax': MAX_PERCENT,
+    'aria-valuenow': USUAL_PERCENT,
   })
-  let height = DEFAULT_PERCENT
-  const setHeight = (percent: number) => {
-    height = Math.round(Math.min(MAX_PERCENT, Math.max(MIN_PERCENT, percent)))
-    main.style.setProperty('--sheet', `${height}%`)
-    handle.setAttribute('aria-valuenow', String(height))
+  const height = () =>
+    Math.round(
+      (100 *
+        (main.getBoundingClientRect().bottom - handle.getBoundingClientRect().bottom)) /
+        main.clientHeight,
+    )
+  /** @param percent null for the stylesheet's default. */
+  const setHeight = (percent: number | null) => {
+    const limited =
+      percent === null ? null : Math.min(MAX_PERCENT, Math.max(MIN_PERCENT, percent))
+    main.style.setProperty('--sheet', limited ? `${Math.round(limited)}%` : null)
+    handle.setAttribute('aria-valuenow', String(height()))
   }
-  setHeight(DEFAULT_PERCENT)
   let startY = 0
   const isTap = ({ clientY }: PointerEvent) =>
     Math.abs(clientY - startY) <= TAP_TOLERANCE_PX
   listen(handle, {
+    onfocus: () => handle.setAttribute('aria-valuenow', String(height())),
     onpointerdown: (event) => {
       handle.setPointerCapture(event.pointerId)
       startY = event.clientY
@@ -46,11 +54,11 @@ export function sheetHandle(main: HTMLElement): HTMLElement {
       setHeight((100 * (bottom - event.clientY)) / totalHeight)
     },
     onpointerup: (event) => {
-      if (isTap(event)) setHeight(toggledHeight(height))
+      if (isTap(event)) setHeight(toggledHeight(height()))
     },
     onkeydown: (event) => {
-      const newHeight = heightAfterKey(event.key, height)
-      if (newHeight === null) return
+      const newHeight = heightAfterKey(event.key, height())
+      if (newHeight === undefined) return
       event.preventDefault()
       event.stopPropagation()
       setHeight(newHeight)
@@ -59,7 +67,7 @@ export function sheetHandle(main: HTMLElement): HTMLElement {
   return handle
 }
 
-function heightAfterKey(key: string, height: number): number | null {
+function heightAfterKey(key: string, height: number): number | null | undefined {
   switch (key) {
     case 'ArrowUp':
       return height + STEP_PERCENT
@@ -73,10 +81,10 @@ function heightAfterKey(key: string, height: number): number | null {
     case ' ':
       return toggledHeight(height)
     default:
-      return null
+      return undefined
   }
 }
 
-function toggledHeight(height: number): number {
-  return height > MIN_PERCENT ? MIN_PERCENT : DEFAULT_PERCENT
+function toggledHeight(height: number): number | null {
+  return height > MIN_PERCENT ? MIN_PERCENT : null
 }

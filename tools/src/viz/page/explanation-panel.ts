@@ -4,7 +4,14 @@ import { rowSubject } from './cells.ts'
 import { button, h } from './dom.ts'
 import { type EventExplanation, explainEvent, parseEventFields } from './explanation.ts'
 import { stepAt } from './facts/steps.ts'
-import { addsToMessage, authorName, formatCount, rowText, timeText } from './labels.ts'
+import {
+  addsToMessage,
+  authorName,
+  failureTitle,
+  formatCount,
+  rowText,
+  timeText,
+} from './labels.ts'
 import { EVENT, NONE, type Timeline } from './timeline.ts'
 
 /** How many effects to list. One turn of a leader can have hundreds. */
@@ -33,7 +40,12 @@ export function renderExplanation(
   return h(
     'section',
     { class: 'telling', 'aria-label': 'What happened' },
-    h('h2', {}, ...rowSubject(timeline, row), mark + message + suffix),
+    h(
+      'h2',
+      {},
+      ...rowSubject(timeline, row),
+      failureTitle(timeline, row) ?? mark + message + suffix,
+    ),
     h('p', { class: 'muted' }, `Event ${formatCount(row + 1)} at ${time}`),
     reasonBox,
     ...causalLinks(timeline, row, actions),

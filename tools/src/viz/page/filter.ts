@@ -1,5 +1,6 @@
 import { FLAG, UNRECOGNIZED } from '../shared/page-format.ts'
-import { lostRpcs } from './facts/messages.ts'
+import { isLoss } from './facts/messages.ts'
+import { type FoldedLosses, foldLosses, NO_LOSSES } from './fold-losses.ts'
 import { citedRows } from './narrative/conflict.ts'
 import { findShownText } from './search.ts'
 import type { Timeline } from './timeline.ts'
@@ -13,6 +14,8 @@ export interface Filters {
   readonly hideHeartbeats: boolean
   /** Hides what happens when the test shuts its servers down. */
   readonly hideTeardown?: boolean
+  /** Shows a run of lost messages as one row. */
+  readonly foldLosses?: boolean
   /** The server IDs, RPC methods and event kinds to hide. */
   readonly servers: readonly number[]
   readonly methods: readonly string[]
@@ -29,6 +32,7 @@ export const HIDE_REASONS = [
   'methods',
   'events',
   'text',
+  'losses',
 ] as const
 
 export type HideReason = (typeof HIDE_REASONS)[number]
@@ -40,6 +44,7 @@ export interface FilterResult {
   readonly found: Int32Array
   readonly foundHidden: number
   readonly hidden: Readonly<Record<HideReason, number>>
+  readonly losses?: FoldedLosses
 }
 
 export const NO_FILTERS: Filters = {
@@ -47,6 +52,7 @@ export const NO_FILTERS: Filters = {
   onlyFound: false,
   hideHeartbeats: false,
   hideTeardown: false,
+  foldLosses: false,
   servers: [],
   methods: [],
   events: [],
@@ -57,7 +63,15 @@ export const EMPTY_FILTER_RESULT: FilterResult = {
   rows: new Int32Array(),
   found: new Int32Array(),
   foundHidden: 0,
-  hidden: { heartbeats: 0, teardown: 0, servers: 0, methods: 0, events: 0, text: 0 },
+  hidden: {
+    heartbeats: 0,
+    teardown: 0,
+    servers: 0,
+    methods: 0,
+    events: 0,
+    text: 0,
+    losses: 0,
+  },
 }
 
 /** Heartbeats drown out other events above this ratio, unless the run is short. */
@@ -82,6 +96,7 @@ export function defaultFilters(timeline: Timeline): Filters {
     ...NO_FILTERS,
     hideHeartbeats: isNoisy,
     hideTeardown: true,
+    foldLosses: true,
     events: hideUnrecognized ? [UNRECOGNIZED] : [],
   }
 }
@@ -89,11 +104,13 @@ export function defaultFilters(timeline: Timeline): Filters {
 /**
  * @param foundRows for a field query, a 1 for each row whose raw line matches. Rows that
  * display the search text match too.
+ * @param chosen the selected and pinned rows, which are never folded into another.
  */
 export function applyFilters(
   timeline: Timeline,
   filters: Filters,
   foundRows: Uint8Array | null = null,
+  chosen: readonly number[] = [],
 ): FilterResult {
   const { lanes, methods, events } = timeline.header
   const laneHidden = lanes.map(
@@ -104,18 +121,11 @@ export function applyFilters(
   const hits = foundRows?.map((hit, row) => hit | (shown?.[row] ?? 0)) ?? shown
   const eventHidden = events.map((name) => filters.events.includes(name))
   const hidden = { ...EMPTY_FILTER_RESULT.hidden }
-  const lost = lostRpcs(timeline)
   const cited = citedRows(timeline)
-  const rows = new Int32Array(timeline.rows)
-  const matchRows = new Int32Array(hits ? timeline.rows : 0)
-  let shownCount = 0
-  let shownMatches = 0
-  let totalMatches = 0
+  const isShown = new Uint8Array(timeline.rows)
+  let passed = 0
   for (let row = 0; row < timeline.rows; row += 1) {
-    const isHit = hits?.[row] === 1
-    if (isHit) totalMatches += 1
-    const isHeartbeat =
-      timeline.has(row, FLAG.heartbeat) && !lost.has(timeline.rpc[row] ?? 0)
+    const isHeartbeat = timeline.has(row, FLAG.heartbeat) && !isLoss(timeline, row)
     if (filters.hideHeartbeats && isHeartbeat && !cited.includes(row))
       hidden.heartbeats += 1
     else if (filters.hideTeardown && timeline.has(row, FLAG.teardown))
@@ -123,21 +133,38 @@ export function applyFilters(
     else if (laneHidden[timeline.lane[row] ?? 0]) hidden.servers += 1
     else if (methodHidden[timeline.method[row] ?? 0]) hidden.methods += 1
     else if (eventHidden[timeline.event[row] ?? 0]) hidden.events += 1
-    else if (filters.onlyFound && hits && !isHit) hidden.text += 1
+    else if (filters.onlyFound && hits?.[row] === 0) hidden.text += 1
     else {
-      rows[shownCount] = row
-      shownCount += 1
-      if (!isHit) continue
-      matchRows[shownMatches] = row
-      shownMatches += 1
+      isShown[row] = 1
+      passed += 1
     }
   }
-  return {
-    rows: rows.subarray(0, shownCount),
-    found: matchRows.subarray(0, shownMatches),
-    foundHidden: totalMatches - shownMatches,
-    hidden,
+  const wanted = new Set([...chosen, ...cited, ...timeline.evidenceRows])
+  const isWanted = (row: number) => wanted.has(row) || hits?.[row] === 1
+  const losses = filters.foldLosses ? foldLosses(timeline, isShown, isWanted) : NO_LOSSES
+  // Timeouts are long enough to survive the loss of one heartbeat.
+  for (const [row, { length }] of filters.hideHeartbeats ? losses : []) {
+    if (length > 1 || !timeline.has(row, FLAG.heartbeat) || isWanted(row)) continue
+    isShown[row] = 0
+    hidden.heartbeats += 2
+    passed -= 2
   }
+  const rows = rowsWith(isShown)
+  const allHits = rowsWith(hits ?? new Uint8Array())
+  const found = allHits.filter((row) => isShown[row])
+  hidden.losses = passed - rows.length
+  return { rows, found, foundHidden: allHits.length - found.length, hidden, losses }
+}
+
+/** The rows that have a 1. */
+function rowsWith(marks: Uint8Array): Int32Array {
+  const rows = new Int32Array(marks.length)
+  let count = 0
+  for (let row = 0; row < marks.length; row += 1) {
+    rows[count] = row
+    count += marks[row] ?? 0
+  }
+  return rows.subarray(0, count)
 }
 
 /**

@@ -117,15 +117,13 @@ function evidenceLine(
 /** Which invariants were violated, which were not, and which the log cannot decide. */
 export function coverage(
   { violations, warnings, checked, unchecked }: Analysis,
-  { status, failure }: Pick<TimelineHeader, 'status' | 'failure'> = {
+  { status }: Pick<TimelineHeader, 'status' | 'failure'> = {
     status: 'log',
     failure: null,
   },
 ): HTMLElement {
   const stopReason = interruption(status)
   const isClean = stopReason === null && violations.length === 0
-  const [reason] =
-    violations.length === 0 && failure ? failure.message.split('\n', 1) : []
   const violatedNames = new Set(violations.map(({ invariant }) => invariant))
   const warnedNames = new Set(warnings.map(({ invariant }) => invariant))
   const passedNames = checked.filter(
@@ -141,11 +139,6 @@ export function coverage(
   return h(
     'dl',
     { class: 'coverage' },
-    ...renderGroup(
-      'The test failed',
-      'violated',
-      reason ? [shorten(reason, MAX_LINE_LENGTH)] : [],
-    ),
     ...renderGroup('Violated', 'violated', [...violatedNames]),
     ...renderGroup('Warning', 'suspect', [...warnedNames]),
     ...renderGroup(

@@ -59,7 +59,7 @@ export function renderLegend(
         {},
         'Time runs downward. Each server has a column, or a narrow lane when space is ' +
           'tight, colored by its role at that moment. The badge in a cell shows the ' +
-          'server’s role and term. Terms are Raft’s logical clock: a server that sees ' +
+          'server’s role and term (t2 is term 2). Terms are Raft’s logical clock: a server that sees ' +
           'a higher term adopts it and becomes a follower.',
       ),
       steps ? h('p', {}, STEPS_LEGEND) : null,
@@ -93,33 +93,33 @@ function cellLegend(hasClients: boolean, hasNonMembers: boolean): HTMLElement[] 
   return [
     ...legendRow(
       'role-follower on',
-      chip('F1'),
+      chip('F t1'),
       'Follower: waits to hear from a leader.',
     ),
     ...legendRow(
       'role-candidate on',
-      chip('C2'),
+      chip('C t2'),
       'Candidate: timed out, and is requesting votes in a new term.',
     ),
     ...legendRow(
       'role-leader on',
-      chip('L2'),
+      chip('L t2'),
       'Leader: won a majority of the votes, and sends AppendEntries.',
     ),
     ...legendRow(
       'role-leader on deposed',
-      chip('L1'),
+      chip('L t1'),
       'Hatched: deposed, but doesn’t know yet. Another server leads a higher term.',
     ),
-    ...legendRow('role-dead on', chip('†2'), 'Dead: stopped or crashed.'),
+    ...legendRow('role-dead on', chip('† t2'), 'Dead: stopped or crashed.'),
     ...legendRow(
       'role-follower on',
-      chip('F2', 'new-term'),
+      chip('F t2', 'new-term'),
       'The server enters this term.',
     ),
     ...legendRow(
       'role-leader on',
-      chip('L2', 'new-role'),
+      chip('L t2', 'new-role'),
       'The server changes to this role.',
     ),
     ...legendRow(
@@ -130,7 +130,7 @@ function cellLegend(hasClients: boolean, hasNonMembers: boolean): HTMLElement[] 
     ...(hasNonMembers
       ? legendRow(
           'role-follower on outsider',
-          chip('F1'),
+          chip('F t1'),
           'Pale: not a member (new, a learner or removed), so it is part of no quorum.',
         )
       : []),
@@ -185,7 +185,11 @@ function arrowLegend(methods: readonly string[]): HTMLElement[] {
       '╌╌▸',
       'A reply. Dotted arrows are inferred, because the log has no message IDs.',
     ),
-    ...legendRow('lost', '─✕', 'A lost message.'),
+    ...legendRow(
+      'lost',
+      '─✕',
+      'A lost message. A count includes later ones of the same kind, until the link delivers again.',
+    ),
     ...legendRow('', '──○', 'A message whose arrival isn’t in the log.'),
     ...legendRow(
       '',

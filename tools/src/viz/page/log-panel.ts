@@ -26,7 +26,7 @@ const WIDTHS = {
   perCharacter: 6.4,
   term: 44,
   other: 300,
-  narrow: 150,
+  narrow: 180,
 }
 const NARROW_PANEL = 640
 

@@ -10,7 +10,7 @@ import { EVENT, NONE, type Timeline } from './timeline.ts'
 /** What a row puts between its message and its summary of fields. */
 const SEPARATOR = /[:·]/
 const DOT = searchable(' · ')
-const CHIP = /^[fcl†]\d+$/i
+const CHIP = /^(?:([fcl†]) ?t?|t)(\d+)$/
 
 /** The words before a row's message, such as "Server 1 ", and how they match. */
 interface Opening {
@@ -79,15 +79,17 @@ function bodiesOf(timeline: Timeline, row: number, withGist: boolean): string[] 
   const message = named === logged ? logged : named.toLowerCase()
   const label = timeline.short.searchableAt(row) || message
   const gist = withGist ? timeline.gist.searchableAt(row) : ''
+  const hasDetail = withGist && timeline.short.numberAt(row) !== 0
+  const detail = hasDetail ? timeline.detail.searchableAt(row) : gist
   const isViolation = timeline.event[row] === EVENT.check && !message.includes(label)
   const sentence = isViolation ? `${label}: ${message}` : message
   return [
     message.includes(gist) ? sentence : `${sentence}: ${gist}`,
-    label.includes(gist) ? label : label + DOT + gist,
+    label.includes(detail) ? label : label + DOT + detail,
   ]
 }
 
-/** The marks of faults and membership changes, and role chips such as "L2". */
+/** The marks of faults and membership changes, and role chips such as "L t2". */
 function findInLanes(timeline: Timeline, needle: string, found: Uint8Array): void {
   const mark = (row: number, text: string | null): void => {
     if (row < timeline.rows && text?.toLowerCase().includes(needle)) found[row] = 1
@@ -99,10 +101,15 @@ function findInLanes(timeline: Timeline, needle: string, found: Uint8Array): voi
   }
   for (const { lane, fromRow, toRow } of timeline.header.outsiders)
     for (const row of [fromRow, toRow]) mark(row, timeline.standingChangedAt(lane, row))
-  if (!CHIP.test(needle)) return
-  const [letter, term] = [needle.charAt(0).toUpperCase(), Number(needle.slice(1))]
+  const [, letter, term] = CHIP.exec(needle) ?? []
+  if (term === undefined) return
   for (let row = 0; row < timeline.rows; row += 1) {
-    if (timeline.term[row] === term && roleLetter(timeline.role[row] ?? 0) === letter)
+    if (
+      timeline.term[row] !== Number(term) ||
+      !timeline.isServer(timeline.lane[row] ?? 0)
+    )
+      continue
+    if (!letter || roleLetter(timeline.role[row] ?? 0) === letter.toUpperCase())
       found[row] = 1
   }
 }

@@ -1,8 +1,8 @@
 /** Finds the table's text on the screen, so that arrows can pass behind it. */
 
 /** The cells that have text and that an arrow can cross, and the texts in them. */
-const CELL_SELECTOR = '.cell.on, .cell:has(.mark)'
-const TEXT_SELECTOR = '.chip, .sign, .mark, .kind, .text, .gist, .line-number'
+const CELL_SELECTOR = '.cell.on, .cell:has(.mark, > .loss)'
+const TEXT_SELECTOR = '.chip, .sign, .mark, .loss, .kind, .text, .gist, .line-number'
 /** The label of an idle period, in px. Must match the CSS. */
 const BREAK_LABEL = { height: 22, indent: 10, font: '11.5px', letterSpacing: 0.23 }
 

@@ -59,6 +59,9 @@ export class Toolbar {
     if (!this.otherLinesBox.checked) events.push(UNRECOGNIZED)
     this.actions.setFilters({ events })
   })
+  private readonly lossesBox = this.checkbox(() => {
+    this.actions.setFilters({ foldLosses: this.lossesBox.checked })
+  })
   private boxes: {
     box: HTMLInputElement
     isHidden: (f: Filters) => boolean
@@ -131,6 +134,7 @@ export class Toolbar {
         'More',
         label(this.toScaleBox, 'Time to scale'),
         label(this.lanesBox, 'Lanes'),
+        label(this.lossesBox, 'Fold lost messages'),
         this.jumpBar,
         this.note,
       ),
@@ -196,6 +200,7 @@ export class Toolbar {
     this.onlyMatchesBox.checked = filters.onlyFound
     this.searchControls.hidden = filters.text === ''
     this.heartbeatsBox.checked = filters.hideHeartbeats
+    this.lossesBox.checked = filters.foldLosses === true
     this.toScaleBox.checked = spacing === 'time'
     this.lanesBox.checked = look === 'lanes'
     for (const { box, isHidden } of this.boxes) box.checked = !isHidden(filters)
@@ -330,6 +335,7 @@ function hiddenText(
   const names: Record<HideReason, string> = {
     heartbeats: 'heartbeat events',
     teardown: 'at shutdown',
+    losses: 'loss events',
     servers: `on server ${filters.servers.map((id) => serverLabel(timeline, id)).join(', ')}`,
     methods: `in ${filters.methods.join(', ')}`,
     events:

@@ -26,6 +26,7 @@ export function writeHash(view: ViewState): string {
   if (look !== null) fields.set('look', look)
   fields.set('hb', filters.hideHeartbeats ? '0' : '1')
   if (filters.hideTeardown === false) fields.set('td', '1')
+  if (filters.foldLosses === false) fields.set('lost', '1')
   if (filters.text) fields.set('q', filters.text)
   if (filters.onlyFound) fields.set('only', '1')
   if (filters.servers.length > 0) fields.set('hs', filters.servers.join(','))
@@ -60,6 +61,7 @@ export function readHash(hash: string, rowCount: number, defaults: Filters): Vie
       hideHeartbeats:
         heartbeatParam === null ? defaults.hideHeartbeats : heartbeatParam === '0',
       hideTeardown: fields.get('td') !== '1',
+      foldLosses: fields.get('lost') !== '1',
       servers: parseList('hs').map(Number).filter(Number.isInteger),
       methods: fields.getAll('hm'),
       // `writeHash` always writes `hb`, so without it the defaults apply.

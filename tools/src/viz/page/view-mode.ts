@@ -12,6 +12,9 @@ const TIME_WIDTH = 76
 const MIN_SERVER_COLUMN_WIDTH = 212
 /** The width of the test's or a client's column, relative to a server's. */
 const OTHER_COLUMN_RATIO = 0.6
+/** Must match the CSS. */
+const LANE_WIDTH = 54
+const MIN_SENTENCE_WIDTH = 400
 /** Below this width, sentences wrap onto more lines. */
 const NARROW_TABLE_WIDTH = 640
 
@@ -26,10 +29,16 @@ export function bestViewMode(width: number, lanes: readonly LaneKind[]): ViewMod
 
 const LINE_HEIGHT = 14
 const ROW_PADDING = 3
-const COLUMN_ROW_HEIGHT = 26
+/** Enough for two tight lines. */
+const COLUMN_ROW_HEIGHT = 28
 
 export function isNarrow(width: number): boolean {
   return width < NARROW_TABLE_WIDTH
+}
+
+/** Whether lanes of the usual width would leave too little of it for the sentences. */
+export function isCrowded(width: number, lanes: number): boolean {
+  return isNarrow(width) || width - TIME_WIDTH - lanes * LANE_WIDTH < MIN_SENTENCE_WIDTH
 }
 
 /** How many lines a sentence may take. Narrow tables clip the longest field lists. */

@@ -60,6 +60,14 @@ export function operationPhrases(fields: Fields): Phrases {
   return [phrases, { ...rest, ...more }]
 }
 
+/** What a client learned from an operation, if it is more than that it was done. */
+export function shortResult(answer: unknown): string {
+  const { value, held } = Object(answer)
+  if (held === false) return 'mismatch'
+  if (Array.isArray(value)) return pluralize(value.length, 'key')
+  return value === undefined ? '' : value === null ? 'absent' : quote(value)
+}
+
 /** Null for a kind of result that our services don't have. */
 export function resultText(result: unknown): string | null {
   const { kind, value, version, pairs, client } = Object(result)

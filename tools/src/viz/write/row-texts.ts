@@ -3,6 +3,7 @@ import type { Rpc, RunEvent, State } from '../shared/event.ts'
 import { EncodedTextColumn } from './columns.ts'
 import { type MembershipChangeLookup, summarizeEvent } from './event-summary.ts'
 import { Fields } from './fields.ts'
+import { shortDetail } from './short-details.ts'
 import { shortLabel } from './short-labels.ts'
 
 /** A request's or reply's contents, and the numbers of the texts that describe it. */
@@ -11,7 +12,14 @@ interface CachedRpc {
   readonly args: Fields
   readonly gist: number
   /** By peer and direction. */
-  readonly rows: Map<number, { short: number; msg: string; message: number }>
+  readonly rows: Map<number, CachedRow>
+}
+
+interface CachedRow {
+  readonly event: Pick<RunEvent, 'msg' | 'term'>
+  readonly short: number
+  readonly detail: number
+  readonly message: number
 }
 
 /** An entry moves a server through three states: appended, committed and applied. */
@@ -23,6 +31,7 @@ const MAX_RECENT_STATES = 3
  */
 export class RowTexts {
   readonly short = new EncodedTextColumn()
+  readonly detail = new EncodedTextColumn()
   readonly gist = new EncodedTextColumn()
   readonly message = new EncodedTextColumn()
   readonly state = new EncodedTextColumn()
@@ -64,7 +73,9 @@ export class RowTexts {
       this.addRpc(event, rpc, kind === 'send' ? 2 * rpc.to : 2 * rpc.from + 1)
       return
     }
-    this.short.push(this.label(event, prefix))
+    const label = this.label(event, prefix)
+    this.short.push(label)
+    this.detail.push(this.detailAfter(label, event))
     this.gist.push(summarizeEvent(event, context.changeAt))
     this.message.push(prefix + readableMessage(event, change))
   }
@@ -74,16 +85,26 @@ export class RowTexts {
     return label === null ? '' : prefix + label
   }
 
+  private detailAfter(label: string, event: RunEvent): string {
+    const detail = label && shortDetail(event, this.context.changeAt)
+    return label === detail || label.endsWith(`: ${detail}`) ? '' : detail
+  }
+
   private addRpc(event: RunEvent, rpc: Rpc, link: number): void {
     const { gist, rows } = this.cachedRpc(event, rpc)
-    const { msg } = event
     let row = rows.get(link)
-    if (row?.msg !== msg) {
-      const short = this.short.numberOf(this.label(event, ''))
-      row = { short, msg, message: this.message.numberOf(msg) }
+    if (row?.event.msg !== event.msg || row.event.term !== event.term) {
+      const label = this.label(event, '')
+      row = {
+        event,
+        short: this.short.numberOf(label),
+        detail: this.detail.numberOf(this.detailAfter(label, event)),
+        message: this.message.numberOf(event.msg),
+      }
       rows.set(link, row)
     }
     this.short.numbers.push(row.short)
+    this.detail.numbers.push(row.detail)
     this.gist.numbers.push(gist)
     this.message.numbers.push(row.message)
   }

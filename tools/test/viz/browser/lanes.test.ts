@@ -64,13 +64,10 @@ async function measureOverflow(page: Page): Promise<TextOverflow> {
   await page.evaluate(() => window.dispatchEvent(new Event('beforeprint')))
   return page.locator('.printout').evaluate((allRows: HTMLElement) => {
     allRows.style.display = 'block'
-    const texts = [...allRows.querySelectorAll<HTMLElement>('.lines, .words > *')]
-    // A column may hide the fields entirely by wrapping them below the visible line.
-    const visibleTexts = texts.filter((text) => {
-      const { bottom = Infinity } = text.closest('.words')?.getBoundingClientRect() ?? {}
-      return text.getBoundingClientRect().top < bottom
-    })
-    const clipped = visibleTexts.filter(
+    const texts = [
+      ...allRows.querySelectorAll<HTMLElement>('.lines, .words, .words .gist'),
+    ]
+    const clipped = texts.filter(
       (text) =>
         text.scrollHeight > text.clientHeight + 1 || text.scrollWidth > text.clientWidth,
     )
@@ -83,7 +80,7 @@ async function measureOverflow(page: Page): Promise<TextOverflow> {
     const contents = (texts: HTMLElement[]) =>
       texts.map((text) => text.textContent ?? '')
     return {
-      all: visibleTexts.length,
+      all: texts.length,
       cut: contents(clipped),
       words: contents(clipped.filter(isMessageClipped)),
     }
@@ -96,9 +93,6 @@ test.each([5, 7])('no text is clipped on a laptop with %i servers', async (serve
   const { all, cut } = await measureOverflow(page)
   expect(all).toBeGreaterThan(400)
   expect(cut).toEqual([])
-  const inColumns = await open(`${urlsBySize.get(servers)}#hb=1&look=columns`, LAPTOP)
-  const columnOverflow = await measureOverflow(inColumns)
-  expect(columnOverflow.cut.length).toBeGreaterThan(columnOverflow.all / 2)
 })
 
 test('no fault description is clipped on a laptop', async () => {
@@ -120,11 +114,14 @@ test('nothing is clipped in the tutorial’s first timeline', async () => {
   expect(cut).toEqual([])
 })
 
-test('three servers each get a column on a laptop', async () => {
-  const page = await open(urlsBySize.get(3) ?? '', LAPTOP)
-  expect(await page.getByLabel('Lanes').isChecked()).toBe(false)
+test('in half of a screen, three columns fit their text and get half the height', async () => {
+  const viewport = { width: 960, height: 900 }
+  const page = await open(`${urlsBySize.get(3)}#hb=1&at=400`, { viewport })
   const headers = await page.locator('.head .cell').allInnerTexts()
   expect(headers).toEqual(['ms', 'TEST', 'Server 0', 'Server 1', 'Server 2'])
+  expect(await page.locator('.logs table').isVisible()).toBe(true)
+  expect((await page.getByRole('grid').boundingBox())?.height).toBeGreaterThan(450)
+  expect((await measureOverflow(page)).cut).toEqual([])
 })
 
 test('half of a screen gets columns or lanes, and not the layout of a phone', async () => {
@@ -184,7 +181,7 @@ test('lanes mode shows an icon in the server’s lane and a sentence next to it'
   expect(await textOf(row.locator('.sentence'))).toBe(
     'Server 1 becomes Leader of term 1',
   )
-  expect(await textOf(row.locator('.on.role-leader .chip'))).toBe('L1')
+  expect(await textOf(row.locator('.on.role-leader .chip'))).toBe('t1')
   expect(await textOf(row.locator('.on .sign'))).toBe('◆')
   await page.keyboard.press('f')
   expect(await textOf(row.locator('.sentence'))).toBe('server 1 is disconnected')
@@ -196,7 +193,7 @@ test('lanes mode shows an icon in the server’s lane and a sentence next to it'
 })
 
 test('rows rendered while scrolling stay in order and leave no gaps', async () => {
-  const page = await open(`${eventfulUrl}#hb=1`, LAPTOP)
+  const page = await open(`${eventfulUrl}#hb=1&lost=1`, LAPTOP)
   const table = page.getByRole('grid')
   for (const deltaPx of [400, 700, 5000, -300, -4000, 30_000, -20_000, -99_999]) {
     await table.evaluate((element, px) => {
@@ -222,6 +219,31 @@ test('rows rendered while scrolling stay in order and leave no gaps', async () =
     const bottom = (head?.y ?? 0) + (head?.height ?? 0)
     expect(rows.filter(({ top }) => top <= bottom + 1).at(-1)?.row).toBe(firstVisibleRow)
   }
+})
+
+test('rows fill the table at every small step of a scroll, down and up', async () => {
+  const page = await open(`${eventfulUrl}#hb=1`, LAPTOP)
+  const gaps = await page.getByRole('grid').evaluate((table) => {
+    const steps = [...Array(40).fill(50), ...Array(40).fill(-50)]
+    return steps.map((px) => {
+      table.scrollTop += px
+      table.dispatchEvent(new Event('scroll'))
+      const rows = [...table.querySelectorAll('.row')]
+      const [head, first, last, all] = [
+        table.firstElementChild,
+        rows[0],
+        rows.at(-1),
+        table,
+      ].map((element) => element?.getBoundingClientRect() as DOMRect) as [
+        DOMRect,
+        DOMRect,
+        DOMRect,
+        DOMRect,
+      ]
+      return Math.max(first.top - head.bottom, all.bottom - last.bottom)
+    })
+  })
+  expect(Math.max(...gaps)).toBeLessThan(1)
 })
 
 for (const scheme of ['light', 'dark'] as const)

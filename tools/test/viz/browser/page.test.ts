@@ -82,7 +82,7 @@ describe('the table', () => {
     const lightness = styles.map(({ color }) => luminance(color))
     expect(Math.min(...differences(lightness))).toBeGreaterThan(10)
     const chips = page.locator('.row .chip.new-term')
-    expect(await textOf(chips.first())).toMatch(/^C1$/)
+    expect(await textOf(chips.first())).toMatch(/^C t1$/)
     const plain = page.locator('.chip:not(.new-term)').first()
     const background = (chip: typeof plain) =>
       chip.evaluate((element) => getComputedStyle(element).backgroundColor)
@@ -125,11 +125,16 @@ describe('messages and faults', () => {
     const arrows = async () => Number(await canvas.getAttribute('data-arrows'))
     await expect.poll(arrows).toBeGreaterThan(10)
     expect(Number(await canvas.getAttribute('data-lost'))).toBeGreaterThan(0)
-    const lost = page.locator('.row[data-event=drop]').first()
-    expect(await textOf(lost)).toContain('lost: no link')
+    const lost = page.locator('.row', { hasText: /\d× lost: no link/ }).first()
+    expect((await textOf(lost)).split('no link')).toHaveLength(2)
     // Nothing else on the canvas uses the color of lost messages.
     const lostPixels = await canvas.evaluate(countPixels, '--ink-lost')
     expect(lostPixels).toBeGreaterThan(20)
+    // A link to a folded event gives it a row.
+    expect(await page.locator('.row[data-event=drop]').count()).toBe(0)
+    await lost.click()
+    await page.getByRole('button', { name: /^(request|reply) lost/ }).click()
+    expect(await selectedRow(page).getAttribute('data-event')).toBe('drop')
   })
 
   test('a fault is marked on the server’s column for as long as it lasts', async () => {
@@ -204,7 +209,7 @@ function faultPattern([row, kind]: readonly [number, string]): string {
 }
 
 describe('a selected event', () => {
-  test('shows its fields, its RPC, and both servers before and after', async () => {
+  test('shows its fields and its RPC, and no state if it changed none', async () => {
     const page = await open(`${electionUrl}#hb=1`)
     await selectRow(page, 'RequestVote from 1')
     const sidePanel = page.locator('aside')
@@ -216,7 +221,7 @@ describe('a selected event', () => {
       expect.stringMatching(/^reply received, Server 1/),
     ])
     expect(await textOf(steps.first())).toContain('candidateId: 1')
-    expect(await sidePanel.locator('.changes').count()).toBe(2)
+    expect(await sidePanel.locator('.changes').count()).toBe(0)
     expect(await textOf(sidePanel.locator('.fields'))).toContain('receives RequestVote')
     await page.keyboard.press('M')
     expect(await textOf(selectedRow(page))).toContain('RequestVote to')
@@ -225,8 +230,9 @@ describe('a selected event', () => {
   test('marks what the event changed', async () => {
     const page = await open(electionUrl)
     await selectRow(page, 'becomes Leader')
-    const changed = page.locator('.changes tr.changed')
-    expect(await textOf(changed.first())).toMatch(/role\s+Candidate\s+Leader/)
+    const changed = await page.locator('.changes tbody tr').allInnerTexts()
+    expect(changed[0]).toMatch(/role\s+Candidate\s+Leader/)
+    expect(changed.join()).not.toContain('currentTerm')
   })
 
   test('shows every server’s role, term, vote, commit index and log at that row', async () => {

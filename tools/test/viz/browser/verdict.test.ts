@@ -21,7 +21,7 @@ const fail = (message: string) => ({
   event: 'test-end',
   status: 'fail',
   error: { message },
-  msg: 'fails',
+  msg: `fails: ${message}`,
 })
 
 const BOTH_INVARIANTS = `Election Safety, ${INVARIANT}`
@@ -44,10 +44,7 @@ test.each<[string, object[], string[]]>([
   [
     'another failure',
     [fail('a loop')],
-    [
-      'violated The test failed: a loop',
-      `muted Checked until the test failed: ${BOTH_INVARIANTS}`,
-    ],
+    [`muted Checked until the test failed: ${BOTH_INVARIANTS}`],
   ],
   ['no result', [], [`muted Checked until the log ended: ${BOTH_INVARIANTS}`]],
 ])('the summary of %s', async (name, end, expected) => {
@@ -76,6 +73,9 @@ test.each([1400, 390])(
       expect((await textOf(page.locator(selector))).split(INVARIANT)).toHaveLength(2)
     }
     expect(await textOf(page.locator('.banner'))).toContain('This invariant requires')
+    await page.locator('.fields dt').first().waitFor({ state: 'attached' })
+    // The message is in the banner and in its row.
+    expect((await textOf(page.locator('body'))).split('entry 1 is gone')).toHaveLength(3)
   },
 )
 

@@ -23,7 +23,12 @@ export function isLost(timeline: Timeline, request: number): boolean {
   return timeline.event[timeline.otherEnd[request] ?? NONE] === EVENT.drop
 }
 
-/** The RPCs whose request or reply was lost. */
+/** Whether a row sends a message that is lost, or reports its loss. */
+export function isLoss(timeline: Timeline, row: number): boolean {
+  return timeline.event[row] === EVENT.drop || isLost(timeline, row)
+}
+
+/** @deprecated Use `isLoss`, which tells a lost request from a lost reply. */
 export function lostRpcs({ rpc, event }: Timeline): Set<number> {
   const lost = new Set<number>()
   for (let row = 0; row < event.length; row += 1)

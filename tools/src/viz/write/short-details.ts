@@ -1,0 +1,119 @@
+/**
+ * The one fact that a column shows after an event's short label. It never repeats the
+ * label or the badge, and the side panel has the rest.
+ */
+import { describeOperation, operationIn, parseOperation } from '../../testlog/command.ts'
+import { eventSpecificFields } from '../../testlog/event.ts'
+import { isHeartbeat, rpcFamily } from '../../testlog/rpc.ts'
+import type { LoggedEntry, Rpc, RunEvent } from '../shared/event.ts'
+import { stringifyValue } from '../shared/text.ts'
+import {
+  configurationText,
+  entryCommandText,
+  type MembershipChangeLookup,
+  summarizeEvent,
+} from './event-summary.ts'
+import { shortResult } from './operation-summary.ts'
+
+/** Roughly what fits on a line of the narrowest column, of a usual one, and of a client's. */
+const MIN_LINE_LENGTH = 21
+const MAX_DETAIL_LENGTH = 24
+const MAX_CLIENT_DETAIL_LENGTH = 16
+
+export function shortDetail(event: RunEvent, changeAt: MembershipChangeLookup): string {
+  const { rpc, entries, command, skippedRetryOf } = event
+  switch (event.event) {
+    case 'send':
+    case 'receive':
+      // A client's column is narrow, and its operation is a few rows up.
+      return rpc && event.server !== undefined ? rpcDetail(event, rpc, changeAt) : ''
+    case 'submit':
+    case 'apply':
+      if (skippedRetryOf) return `a retry of entry ${skippedRetryOf}`
+      return command == null ? '' : commandDetail(command)
+    case 'append':
+      return entries && event.role !== 'Dead' ? firstCommand(entries, changeAt) : ''
+    case 'invoke':
+      return ifItFits(summarizeEvent(event), MAX_CLIENT_DETAIL_LENGTH)
+    case 'return':
+      return ifItFits(
+        shortResult(eventSpecificFields(event).answer),
+        MAX_CLIENT_DETAIL_LENGTH,
+      )
+    default:
+      return ''
+  }
+}
+
+function rpcDetail(event: RunEvent, rpc: Rpc, changeAt: MembershipChangeLookup): string {
+  const { term, ...args } = rpc.args
+  if (typeof args.outcome === 'string') {
+    if (typeof args.leaderId === 'number') return `try ${args.leaderId}`
+    return typeof args.reason === 'string' ? ifItFits(args.reason) : ''
+  }
+  const operation = operationIn(args)
+  if (operation) return operationDetail(operation)
+  // The badge has the server's own term.
+  const otherTerm =
+    term === undefined || term === event.term ? '' : `term ${stringifyValue(term)}`
+  const choices = factsOf(event, { ...rpc, args }, changeAt).map((fact) =>
+    [otherTerm, fact].filter(Boolean).join(', '),
+  )
+  return choices.find(({ length }) => length <= MIN_LINE_LENGTH) ?? choices.at(-1) ?? ''
+}
+
+/** What a message says besides its term, from the fullest wording to the shortest. */
+function factsOf(event: RunEvent, rpc: Rpc, changeAt: MembershipChangeLookup): string[] {
+  const { entries, prevLogIndex, leaderCommit, lastLogIndex, lastLogTerm } = rpc.args
+  const { lastIncludedIndex, installed, received } = rpc.args
+  if (isHeartbeat(rpc))
+    return [leaderCommit ? `commit ${stringifyValue(leaderCommit)}` : '']
+  if (Array.isArray(entries)) {
+    const first = typeof prevLogIndex === 'number' ? prevLogIndex + 1 : 0
+    const command = firstCommand(entries, changeAt, first)
+    const last = first + entries.length - 1
+    const range = last > first ? `entries ${first}–${last}` : `entry ${first}`
+    return first === 0 ? [command] : [`${range}: ${command}`, command]
+  }
+  if (lastLogIndex) {
+    const last = `${stringifyValue(lastLogIndex)}@t${stringifyValue(lastLogTerm)}`
+    return [`last entry ${last}`, `last ${last}`]
+  }
+  if (lastIncludedIndex !== undefined)
+    return [`up to entry ${stringifyValue(lastIncludedIndex)}`]
+  if (installed !== undefined)
+    return [installed ? 'installed' : `has ${stringifyValue(received)} characters`]
+  if (rpcFamily(rpc.method) !== 'other') return ['']
+  return [summarizeEvent({ ...event, rpc }, changeAt)]
+}
+
+/** The first command among the entries, and how many others there are. */
+function firstCommand(
+  entries: readonly Partial<LoggedEntry>[],
+  changeAt: MembershipChangeLookup,
+  firstIndex = 0,
+): string {
+  const at = Math.max(
+    0,
+    entries.findIndex(({ command }) => command != null),
+  )
+  const entry = { index: firstIndex + at, ...entries[at] }
+  const command = configurationText(entry, changeAt) ?? commandDetail(entry.command)
+  return entries.length > 1 ? `${command} (+${entries.length - 1})` : command
+}
+
+function commandDetail(command: unknown): string {
+  const text = entryCommandText(command)
+  const operation = text.length > MAX_DETAIL_LENGTH && parseOperation(command)
+  return operation ? operationDetail(operation) : text
+}
+
+/** Leaves out a long value. */
+function operationDetail(operation: Record<string, unknown>): string {
+  const { op, key, prefix } = operation
+  return ifItFits(describeOperation(operation)) || describeOperation({ op, key, prefix })
+}
+
+function ifItFits(text: string, length = MAX_DETAIL_LENGTH): string {
+  return text.length <= length ? text : ''
+}
