@@ -3,7 +3,7 @@ import { isLoss } from './facts/messages.ts'
 import { type FoldedLosses, foldLosses, NO_LOSSES } from './fold-losses.ts'
 import { citedRows } from './narrative/conflict.ts'
 import { findShownText } from './search.ts'
-import type { Timeline } from './timeline.ts'
+import { EVENT, type Timeline } from './timeline.ts'
 
 /** The search and the filters that hide events from the table. */
 export interface Filters {
@@ -81,9 +81,15 @@ const NOISY_MIN_ROWS = 60
 /** By default, hide the teardown, unrecognized lines, and heartbeats if they dominate. */
 export function defaultFilters(timeline: Timeline): Filters {
   let heartbeats = 0
-  for (const flags of timeline.flags) if (flags & FLAG.heartbeat) heartbeats += 1
+  let losses = 0
+  for (let row = 0; row < timeline.rows; row += 1) {
+    if (timeline.event[row] === EVENT.drop) losses += 1
+    if (timeline.has(row, FLAG.heartbeat)) heartbeats += 1
+  }
+  // Most lost messages are folded away, with both of their events.
+  const rows = timeline.rows - 2 * losses
   const isNoisy =
-    timeline.rows > NOISY_MIN_ROWS && heartbeats > NOISY_HEARTBEAT_RATIO * timeline.rows
+    timeline.rows > NOISY_MIN_ROWS && heartbeats > NOISY_HEARTBEAT_RATIO * rows
   const unrecognizedKind = timeline.header.events.indexOf(UNRECOGNIZED)
   // If no server line was recognized, hiding them would leave the table empty.
   const hideUnrecognized =

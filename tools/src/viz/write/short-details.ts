@@ -52,7 +52,8 @@ function rpcDetail(event: RunEvent, rpc: Rpc, changeAt: MembershipChangeLookup):
     return typeof args.reason === 'string' ? ifItFits(args.reason) : ''
   }
   const operation = operationIn(args)
-  if (operation) return operationDetail(operation)
+  if (operation)
+    return Object.keys(operation).length > 1 ? operationDetail(operation) : ''
   // The badge has the server's own term.
   const otherTerm =
     term === undefined || term === event.term ? '' : `term ${stringifyValue(term)}`
