@@ -15,7 +15,7 @@ import { createTempDir } from '../cli/cleanup.ts'
 import { createProgram } from '../cli/command.ts'
 import { runMain, UsageError } from '../cli/exit.ts'
 import { printLine } from '../cli/print.ts'
-import { writeTimelines } from './index.ts'
+import { slugify } from './write/file-names.ts'
 
 const root = resolve(dirname(fileURLToPath(import.meta.url)), '../../..')
 const outputDir = join(root, 'docs/public/shots')
@@ -47,15 +47,12 @@ const SCREENSHOTS: readonly Screenshot[] = [
     width: TIMELINE_WIDTH,
     height: 800,
     windowHeight: 800,
-    write: (directory) =>
-      writeTestTimeline(
-        directory,
-        'part1',
-        'a follower that comes back forces a new election',
-      ),
+    write: () =>
+      writeTestTimeline('part1', 'a follower that comes back forces a new election'),
     pose: async (page) => {
       await page.locator('.moment-leader').first().click()
-      await page.evaluate("document.querySelector('.table').scrollTop = 0")
+      // Past the servers' starts, so that the disconnection fits.
+      await page.evaluate("document.querySelector('.table').scrollTop = 134")
     },
   },
   {
@@ -63,8 +60,11 @@ const SCREENSHOTS: readonly Screenshot[] = [
     width: TIMELINE_WIDTH,
     height: 820,
     windowHeight: 820,
-    write: (directory) =>
-      writeTestTimeline(directory, 'part3', 'the majority side of a partition'),
+    write: () =>
+      writeTestTimeline(
+        'part3',
+        'the majority side of a partition makes progress and wins',
+      ),
     pose: (page) => page.locator('.moment-stepDown').first().click(),
   },
   {
@@ -94,27 +94,12 @@ const SCREENSHOTS: readonly Screenshot[] = [
 
 const SCREENSHOT_NAMES = SCREENSHOTS.map(({ name }) => name)
 
-/** Runs the test whose name contains this text with logging on, like `dotest.sh`. */
-async function writeTestTimeline(
-  directory: string,
-  part: string,
-  test: string,
-): Promise<string> {
-  const log = join(directory, `${part}.log`)
-  const vitest = join(root, 'node_modules/vitest/vitest.mjs')
-  const args = [vitest, 'run', '--project', part, '-t', test]
-  await execa(process.execPath, args, {
-    cwd: root,
-    env: { RAFT_LOG: log, RAFT_SEED: '1' },
-  })
-  const { pages } = await writeTimelines({
-    inputs: [log],
-    outDir: directory,
-    testPattern: test,
-  })
-  const [page] = pages
-  if (!page) throw new Error(`${part} no longer has a test "${test}"`)
-  return pathToFileURL(page.file).href
+/** @param test its whole name. */
+async function writeTestTimeline(part: string, test: string): Promise<string> {
+  const args = ['dotest', part, test, '--seed', '1', '--no-open']
+  await execa(process.execPath, args, { cwd: root })
+  const page = join(root, 'timelines', part, 'seed-1', `${slugify(test)}.html`)
+  return pathToFileURL(page).href
 }
 
 /**
@@ -196,7 +181,7 @@ async function capture(browser: Browser, shot: Screenshot): Promise<void> {
     await page.waitForTimeout(SETTLE_MS)
     const path = join(outputDir, `${name}-${colorScheme}.png`)
     const clip = { x: 0, y: 0, width, height }
-    await page.screenshot({ path, clip, fullPage: true })
+    await page.screenshot({ path, clip })
     printLine(`${path}: ${Math.round(statSync(path).size / 1024)} KiB`)
     await page.close()
   }
