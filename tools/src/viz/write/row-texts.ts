@@ -11,15 +11,10 @@ interface CachedRpc {
   readonly method: string
   readonly args: Fields
   readonly gist: number
+  /** It depends on the term of the server that sends or receives the message. */
+  detail: { term: number | undefined; number: number } | null
   /** By peer and direction. */
-  readonly rows: Map<number, CachedRow>
-}
-
-interface CachedRow {
-  readonly event: Pick<RunEvent, 'msg' | 'term'>
-  readonly short: number
-  readonly detail: number
-  readonly message: number
+  readonly rows: Map<number, { short: number; msg: string; message: number }>
 }
 
 /** An entry moves a server through three states: appended, committed and applied. */
@@ -87,24 +82,28 @@ export class RowTexts {
 
   private detailAfter(label: string, event: RunEvent): string {
     const detail = label && shortDetail(event, this.context.changeAt)
-    return label === detail || label.endsWith(`: ${detail}`) ? '' : detail
+    const isRepeat = detail === '' || label === detail || label.endsWith(`: ${detail}`)
+    return isRepeat ? '' : detail
   }
 
   private addRpc(event: RunEvent, rpc: Rpc, link: number): void {
-    const { gist, rows } = this.cachedRpc(event, rpc)
+    const cached = this.cachedRpc(event, rpc)
+    const { gist, rows } = cached
+    const { msg, term } = event
     let row = rows.get(link)
-    if (row?.event.msg !== event.msg || row.event.term !== event.term) {
-      const label = this.label(event, '')
-      row = {
-        event,
-        short: this.short.numberOf(label),
-        detail: this.detail.numberOf(this.detailAfter(label, event)),
-        message: this.message.numberOf(event.msg),
-      }
+    if (row?.msg !== msg) {
+      const short = this.short.numberOf(this.label(event, ''))
+      row = { short, msg, message: this.message.numberOf(msg) }
       rows.set(link, row)
     }
+    // A client's column is narrow, and its operation is a few rows up.
+    const hasDetail = row.short !== 0 && event.server !== undefined
+    if (hasDetail && (!cached.detail || cached.detail.term !== term)) {
+      const number = this.detail.numberOf(shortDetail(event, this.context.changeAt))
+      cached.detail = { term, number }
+    }
     this.short.numbers.push(row.short)
-    this.detail.numbers.push(row.detail)
+    this.detail.numbers.push((hasDetail && cached.detail?.number) || 0)
     this.gist.numbers.push(gist)
     this.message.numbers.push(row.message)
   }
@@ -113,7 +112,13 @@ export class RowTexts {
     const last = kind === 'request' ? this.lastRequest : this.lastReply
     if (last?.method === method && last.args.matches(args)) return last
     const gist = this.gist.numberOf(summarizeEvent(event, this.context.changeAt))
-    const cached = { method, args: new Fields(args), gist, rows: new Map() }
+    const cached = {
+      method,
+      args: new Fields(args),
+      gist,
+      detail: null,
+      rows: new Map(),
+    }
     if (kind === 'request') this.lastRequest = cached
     else this.lastReply = cached
     return cached

@@ -25,8 +25,7 @@ export function shortDetail(event: RunEvent, changeAt: MembershipChangeLookup): 
   switch (event.event) {
     case 'send':
     case 'receive':
-      // A client's column is narrow, and its operation is a few rows up.
-      return rpc && event.server !== undefined ? rpcDetail(event, rpc, changeAt) : ''
+      return rpc ? rpcDetail(event, rpc, changeAt) : ''
     case 'submit':
     case 'apply':
       if (skippedRetryOf) return `a retry of entry ${skippedRetryOf}`
@@ -46,7 +45,7 @@ export function shortDetail(event: RunEvent, changeAt: MembershipChangeLookup): 
 }
 
 function rpcDetail(event: RunEvent, rpc: Rpc, changeAt: MembershipChangeLookup): string {
-  const { term, ...args } = rpc.args
+  const { args } = rpc
   if (typeof args.outcome === 'string') {
     if (typeof args.leaderId === 'number') return `try ${args.leaderId}`
     return typeof args.reason === 'string' ? ifItFits(args.reason) : ''
@@ -55,16 +54,19 @@ function rpcDetail(event: RunEvent, rpc: Rpc, changeAt: MembershipChangeLookup):
   if (operation)
     return Object.keys(operation).length > 1 ? operationDetail(operation) : ''
   // The badge has the server's own term.
-  const otherTerm =
-    term === undefined || term === event.term ? '' : `term ${stringifyValue(term)}`
-  const choices = factsOf(event, { ...rpc, args }, changeAt).map((fact) =>
-    [otherTerm, fact].filter(Boolean).join(', '),
-  )
-  return choices.find(({ length }) => length <= MIN_LINE_LENGTH) ?? choices.at(-1) ?? ''
+  const { term = event.term } = args
+  const prefix = term === event.term ? '' : `term ${stringifyValue(term)}, `
+  const [full, short = full] = factsOf(event, rpc, changeAt)
+  if (full === '') return prefix.slice(0, -2)
+  return prefix + (prefix.length + full.length <= MIN_LINE_LENGTH ? full : short)
 }
 
-/** What a message says besides its term, from the fullest wording to the shortest. */
-function factsOf(event: RunEvent, rpc: Rpc, changeAt: MembershipChangeLookup): string[] {
+/** What a message says besides its term, and perhaps a shorter wording. */
+function factsOf(
+  event: RunEvent,
+  rpc: Rpc,
+  changeAt: MembershipChangeLookup,
+): [string, string?] {
   const { entries, prevLogIndex, leaderCommit, lastLogIndex, lastLogTerm } = rpc.args
   const { lastIncludedIndex, installed, received } = rpc.args
   if (isHeartbeat(rpc))
@@ -85,7 +87,8 @@ function factsOf(event: RunEvent, rpc: Rpc, changeAt: MembershipChangeLookup): s
   if (installed !== undefined)
     return [installed ? 'installed' : `has ${stringifyValue(received)} characters`]
   if (rpcFamily(rpc.method) !== 'other') return ['']
-  return [summarizeEvent({ ...event, rpc }, changeAt)]
+  const { term: _, ...args } = rpc.args
+  return [summarizeEvent({ ...event, rpc: { ...rpc, args } }, changeAt)]
 }
 
 /** The first command among the entries, and how many others there are. */
