@@ -210,11 +210,15 @@ export class Server {
   private transmit(link: PeerConnection, request: PendingRpc): void {
     if (this.consensus.role === 'Dead') return
     const { stream } = link.connection ?? this.open(link)
-    const firstQueued = link.pending.get(stream.first?.id ?? '')
+    // The first may be an obsolete batch, with the one that a probe asks about behind it.
+    const overtakes = stream.queued.every(({ id }) => {
+      const queued = link.pending.get(id)
+      return queued && mayOvertake(request.rpc, queued.rpc)
+    })
     link.pending.set(request.rpc.id, request)
     const [oldestId = ''] = link.pending.keys()
     if (link.pending.size > MAX_PENDING) link.pending.delete(oldestId)
-    if (firstQueued && mayOvertake(request.rpc, firstQueued.rpc)) {
+    if (stream.first && overtakes) {
       stream.sendAhead(encodeMessage(request.rpc))
     } else {
       stream.send(encodeMessage(request.rpc))

@@ -6,6 +6,7 @@ import { Link } from 'tools/bench/link'
 import { freeAddress, waitUntilReleased } from 'tools/processes/ports'
 import { realClock, silentLogger } from 'tools/simulator'
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
+import type { Peer } from '../../src/messages.ts'
 import { type Carry, Server, type ServerOptions } from '../../src/server.ts'
 import { MemoryStorage } from '../../src/storage.ts'
 
@@ -138,6 +139,24 @@ test('streams are opened eagerly, including to a restarted peer', async () => {
   await other.stop()
   await start(1)
   await eventually(() => expect(streams).toHaveBeenCalledTimes(4))
+})
+
+test('a probe stays behind its batch, even if an obsolete one heads the queue', async () => {
+  const neverMs = 2 * TIMEOUT_MS
+  const timing = { electionTimeout: [neverMs, neverMs] as const }
+  const { servers } = await startCluster(2, { timing })
+  const [peer]: Peer[] = Reflect.get(servers[0]?.consensus ?? {}, 'peers')
+  const isAccepted = (prevLogIndex: number, ...commands: string[]) => {
+    const entries = commands.map((command) => ({ command, term: 1 }))
+    const previous = { prevLogIndex, prevLogTerm: Math.min(prevLogIndex, 1) }
+    const args = { term: 1, leaderId: 0, ...previous, entries, leaderCommit: 0 }
+    return new Promise((done) =>
+      peer?.appendEntries(args, ({ success }) => done(success)),
+    )
+  }
+  const long = 'x'.repeat(100_000)
+  const replies = [isAccepted(9, long), isAccepted(0, long), isAccepted(1)]
+  expect(await Promise.all(replies)).toEqual([false, true, true])
 })
 
 test('garbage sent to a server’s port does not disrupt the cluster', async () => {

@@ -92,11 +92,10 @@ export class SlowLink {
     if (this.transport === 'calls') return false
     if (kind === 'reply') return true
     if (!Array.isArray(args.entries)) return !isSnapshotChunk(args)
-    const firstQueued = this.waiting[0]?.rpc.args
-    const firstQueuedIndex =
-      !firstQueued || isSnapshotChunk(firstQueued) ? 0 : Number(firstQueued.prevLogIndex)
-    const precedesQueue = !firstQueued || Number(args.prevLogIndex) <= firstQueuedIndex
-    return args.entries.length === 0 && precedesQueue
+    const precedes = ({ rpc: { args: queued } }: QueuedMessage) =>
+      Number(args.prevLogIndex) <=
+      (isSnapshotChunk(queued) ? 0 : Number(queued.prevLogIndex))
+    return args.entries.length === 0 && this.waiting.every(precedes)
   }
 
   private sendChunk(): void {

@@ -57,6 +57,15 @@ test('on a stream, a heartbeat overtakes entries unless it depends on them', () 
   expect(link.bytesWaiting).toBe(0)
 })
 
+test('on a stream, a probe stays behind its batch, whatever heads the queue', () => {
+  const { clock, departures, send } = newLink('stream')
+  send('obsolete', 100, ['entry'], 9)
+  send('batch', 100, ['entry'], 1)
+  send('probe', 5, [], 2)
+  clock.advance(1000)
+  expect(departures).toEqual(['obsolete at 100', 'batch at 200', 'probe at 205'])
+})
+
 test('calls share bandwidth, so the shortest finishes first', () => {
   const { clock, departures, send } = newLink('calls')
   send('a', 200, ['entry'])
