@@ -35,6 +35,23 @@ scenario(
 )
 
 scenario(
+  'a new server is added although its link takes seconds to carry the log (4.2.1)',
+  3,
+  async (h) => {
+    const { id: leader } = await h.checkSingleLeader()
+    for (let i = 0; i < 8; i += 1) h.submitToServer(leader, `${i}`.padEnd(50_000, '.'))
+    await h.sleepMs(100)
+    const id = await h.newServer()
+    h.slowLink(leader, id, 100_000)
+    const startedAt = h.nowMs()
+    expect(await h.tryChange(leader, adding(id))).toMatchObject({ outcome: 'done' })
+    // That is longer than a leader waits for a learner that shows no progress.
+    expect(h.nowMs() - startedAt).toBeGreaterThan(10 * MAX_PAUSE_MS)
+  },
+  { network: 'simulated' },
+)
+
+scenario(
   'one broken link from the leader to a follower causes no election (4.2.3)',
   3,
   async (h) => {

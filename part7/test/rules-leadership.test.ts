@@ -216,7 +216,6 @@ test('a leader sends TimeoutNow once the target has caught up (3.10)', () => {
   clock.advance(HEARTBEAT_MS)
   expect(elections).toEqual([])
   answer(1, 2)
-  clock.advance(HEARTBEAT_MS)
   expect(elections.map(({ to, args }) => [to, args])).toMatchObject([[1, { term: 1 }]])
   // TimeoutNow can get lost, so the leader repeats it.
   clock.advance(HEARTBEAT_MS)

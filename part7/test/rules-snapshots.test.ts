@@ -365,6 +365,27 @@ test('a snapshot transfer finishes even if the leader takes a newer snapshot', (
   expect(chunks[2]?.args).toMatchObject({ lastIncludedIndex: 7, offset: 0 })
 })
 
+test('a snapshot transfer that starts over sends the latest snapshot', () => {
+  const { clock, chunks, entriesToOther } = leaderAfterRejection(0, 1)
+  chunks[0]?.reply({ term: 4, installed: false, received: 5 })
+  entriesToOther?.reply({ term: 4, success: true })
+  clock.advance(SNAPSHOT_MS)
+  // The follower has restarted.
+  chunks[1]?.reply({ term: 4, installed: false, received: 0 })
+  expect(chunks[2]?.args).toMatchObject({ lastIncludedIndex: 7, offset: 0 })
+})
+
+test('a late acknowledgment that covers the snapshot ends its transfer', () => {
+  const { server, chunks, heartbeat } = leaderAfterRejection(0, 1)
+  expect(server.snapshots.isSending).toBe(true)
+  heartbeat?.reply({ term: 4, success: true })
+  expect(server.matchIndex.get(1)).toBeGreaterThanOrEqual(SNAPSHOT.index)
+  expect(server.snapshots.isSending).toBe(false)
+  // The reply to the chunk doesn't reopen it.
+  chunks[0]?.reply({ term: 4, installed: false, received: 5 })
+  expect(server.snapshots.isSending).toBe(false)
+})
+
 test('a late or duplicated reply to a chunk sends nothing', () => {
   const { chunks, appends } = leaderAfterRejection(0, 1)
   const noProgress = { term: 4, installed: false, received: 0 }

@@ -503,8 +503,8 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         rest: {
           'messages.ts': 'InstallSnapshotArgs InstallSnapshotReply Peer',
           'raft.ts': `InFlightRequest inFlight snapshots sendChunk onAppendReply
-            onAccepted probe becomeFollower`,
-          'snapshots.ts': 'pieceFor noteReceived',
+            onAccepted noteProgress probe becomeFollower`,
+          'snapshots.ts': 'pieceFor noteReceived noteMatched',
         },
       },
       {
@@ -626,7 +626,7 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         central: { 'changes.ts': 'CatchUp advanceCatchUp noteAnswer goOn' },
         rest: {
           'raft.ts': `onAccepted onSnapshotReply sendHeartbeats disconnectedAt
-            onAppendReply`,
+            onAppendReply MAX_LEARNER_LENGTH sendMore entriesFrom`,
           'changes.ts': 'newRound',
         },
       },
@@ -705,8 +705,8 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         central: { 'changes.ts': 'handOver askForElection', 'raft.ts': 'timeoutNow' },
         rest: {
           'messages.ts': 'TimeoutNowArgs TimeoutNowReply RequestVoteArgs Peer',
-          'raft.ts': 'submit startElection requestVote hearLeader',
-          'changes.ts': 'goOn endHandover',
+          'raft.ts': 'submit startElection requestVote hearLeader noteProgress',
+          'changes.ts': 'noteProgress goOn endHandover',
           'handover.ts': 'askForElection end',
           'reads.ts': 'endLease',
         },
