@@ -166,7 +166,7 @@ describe('the open timeline', () => {
     for (const key of ['l', 'l']) await page.keyboard.press(key)
     await page.waitForURL(/[#&]e=\d/)
     const selected = await textOf(selectedRow(page))
-    expect(selected).toMatch(/L4\s.*becomes Leader$/s)
+    expect(selected).toMatch(/L t4\s.*becomes Leader$/s)
 
     writeFileSync(raftFile, withTraceMessage('one more event'))
     await page.locator('.row', { hasText: 'one more event' }).first().waitFor(LONG_WAIT)
