@@ -137,6 +137,8 @@ export class App {
   /** Renders the page and restores the view from the URL. */
   mount(root: HTMLElement): void {
     this.logs.append(this.logsFold.button, this.logsBody)
+    // Beside the details, the logs are narrower than their folded strip.
+    this.logsFold.button.addEventListener('click', () => this.renderLogs())
     this.main.append(
       this.table.element,
       this.logs,

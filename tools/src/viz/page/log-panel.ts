@@ -27,6 +27,7 @@ const WIDTHS = {
   term: 44,
   other: 300,
   narrow: 180,
+  snapshot: 120,
 }
 const NARROW_PANEL = 640
 
@@ -151,7 +152,9 @@ function fitWindow(
     if (to === end) return { from: Math.max(first, to - count), to }
     return { from: Math.max(first, to - count + 1), to }
   }
-  const room = width - (width < NARROW_PANEL ? WIDTHS.narrow : WIDTHS.other)
+  const isCompacted = servers.some(({ state }) => (state.firstLogIndex ?? first) > first)
+  const narrow = WIDTHS.narrow + (isCompacted ? WIDTHS.snapshot : 0)
+  const room = width - (width < NARROW_PANEL ? narrow : WIDTHS.other)
   const countFor = (entryWidth: number) =>
     Math.max(MIN_ENTRIES, Math.floor(room / entryWidth))
   const { from, to } = windowOf(countFor(WIDTHS.least))
