@@ -27,7 +27,8 @@ export function foldLosses(
   const brokenLinks = new Map<number, Map<string, number[]>>()
   for (let row = 0; row < timeline.rows; row += 1) {
     const event = timeline.event[row]
-    if (event === EVENT.receive) brokenLinks.delete(linkOf(timeline, row))
+    if (event === EVENT.receive && brokenLinks.size > 0)
+      brokenLinks.delete(linkOf(timeline, row))
     const drops = event === EVENT.send && isShown[row] && dropsBySend.get(row)
     if (!drops || drops.some((drop) => !isShown[drop] || isWanted(drop))) continue
     const [drop = row] = drops
@@ -49,10 +50,11 @@ function lostMessages({ event, otherEnd }: Timeline): Map<number, number[]> {
   const dropsBySend = new Map<number, number[]>()
   for (let row = 0; row < event.length; row += 1) {
     const send = otherEnd[row] ?? NONE
+    if (send === NONE || event[row] === EVENT.send) continue
     const isFirst = otherEnd[send] === row
     if (event[row] === EVENT.drop && isFirst) dropsBySend.set(send, [row])
     else if (event[row] === EVENT.drop) dropsBySend.get(send)?.push(row)
-    else if (event[row] === EVENT.receive && !isFirst) dropsBySend.delete(send)
+    else if (!isFirst) dropsBySend.delete(send)
   }
   return dropsBySend
 }

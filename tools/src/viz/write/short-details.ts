@@ -15,7 +15,7 @@ import {
 } from './event-summary.ts'
 import { shortResult } from './operation-summary.ts'
 
-/** Roughly what fits on a line of the narrowest column, of a usual one, and of a client's. */
+/** About what fits on a line of the narrowest column, a usual one, and a client's. */
 const MIN_LINE_LENGTH = 21
 const MAX_DETAIL_LENGTH = 24
 const MAX_CLIENT_DETAIL_LENGTH = 16
