@@ -8,6 +8,7 @@ import { stalePatches } from '../src/checks/patches.ts'
 import { Edit, format } from '../src/propagate/edit.ts'
 import { propagate } from '../src/propagate/propagate.ts'
 import { Workspace } from '../src/propagate/workspace.ts'
+import { GIT_OPTIONS } from './git.ts'
 
 const CODE = `export class Log {
   commit(index: number): object {
@@ -187,9 +188,7 @@ describe('in a checkout', { tags: 'slow' }, () => {
     write('tools/part-diffs.json', withDiffsRecorded(root, PARTS))
     git('init -q -b main')
     git('add .')
-    git(
-      '-c user.name=t -c user.email=t@example.com -c commit.gpgsign=false commit -qm t',
-    )
+    git(`${GIT_OPTIONS.join(' ')} commit -qm t`)
   })
   afterEach(() => {
     git('checkout -q .')

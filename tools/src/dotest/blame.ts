@@ -1,15 +1,15 @@
 /**
  * Traces a failure to an edit, by rerunning the test with the same seed and with earlier
  * methods, fields and constants swapped in. They come from the reader's last commit. If
- * the test fails with those too, they come from the upstream branch, and then from the
- * tutorial's own last commit. Renaming a method or field doesn't count as an edit.
+ * the test fails with those too, they come from before the unpushed commits, and then
+ * from the tutorial's own last commit. Renaming a method or field isn't an edit.
  * `find-fix.ts` decides which swaps to try, and `trial-runner.ts` limits their time.
  */
 import { colorize, fitToTerminal, printLine, printVerbatim } from '../cli/print.ts'
 import { shortName } from '../exercise/plan.ts'
 import { RELEASES } from '../exercise/released-versions.ts'
 import { sortByRelevance } from '../exercise/test-order.ts'
-import { lastTutorialCommit, sharedCommit, upstreamCommit } from '../parts/edited.ts'
+import { commitBeforeEdits, lastTutorialCommit, sharedCommit } from '../parts/edited.ts'
 import { basePartName } from '../parts/find.ts'
 import { type Edits, findEdits } from './edits.ts'
 import { type Baseline, type Fix, findFixes } from './find-fix.ts'
@@ -104,7 +104,11 @@ function findBaselines(
   runner: TrialRunner,
 ): CommitBaseline[] {
   const head = sharedCommit(root, ['HEAD'])
-  const commits = [head, upstreamCommit(root), lastTutorialCommit(root, part, RELEASES)]
+  const commits = [
+    head,
+    commitBeforeEdits(root, `${part}/src`),
+    lastTutorialCommit(root, part, RELEASES),
+  ]
   return [...new Set(commits)].flatMap((commit) => {
     if (commit === null) return []
     const edits = findEdits(root, part, commit)

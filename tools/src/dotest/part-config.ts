@@ -3,6 +3,7 @@ import { basename, join } from 'node:path'
 import type { ViteUserConfig } from 'vitest/config'
 import { relativePath } from '../cli/platform.ts'
 import { ROOT } from '../cli/root.ts'
+import { workerCount } from '../cli/workers.ts'
 import { movedTestSupport } from '../parts/moved-test-support.ts'
 import { listScenarios } from './editor/list-scenarios.ts'
 import { guardPlugin } from './guard-plugin.ts'
@@ -10,7 +11,7 @@ import { skipsSlowTests } from './quick-run.ts'
 import { preparePart } from './tests.ts'
 
 /** Runs the tests as dotest.sh does, with its guards against infinite loops. */
-export function partConfig(folder: string): ViteUserConfig {
+export function partConfig(folder: string, maxWorkers = workerCount()): ViteUserConfig {
   const path = relativePath(ROOT, folder)
   const name = path.startsWith('..') ? basename(folder) : path
   const { config: _, ...options } = preparePart(ROOT, path)
@@ -20,6 +21,7 @@ export function partConfig(folder: string): ViteUserConfig {
     test: {
       ...options,
       name,
+      maxWorkers,
       // Outside the repository, Vitest would find another lockfile and wipe the shared cache.
       experimental: { fsModuleCache: false },
       setupFiles: [join(import.meta.dirname, 'setup.ts')],

@@ -1,11 +1,11 @@
 /** `npm run grade -- partN --class DIR`: marks each student's work, as a row of CSV. */
 import { statSync } from 'node:fs'
-import { availableParallelism, totalmem } from 'node:os'
 import { stripVTControlCharacters } from 'node:util'
 import { stringify } from 'csv-stringify/sync'
 import pLimit from 'p-limit'
 import { UsageError } from '../cli/exit.ts'
 import { printError } from '../cli/print.ts'
+import { workerCount } from '../cli/workers.ts'
 import { warnIfSolutionIsEdited } from '../exercise/edited-solution.ts'
 import { pluralize } from '../testlog/plural.ts'
 import {
@@ -14,7 +14,6 @@ import {
   type Row,
   withUntouched,
 } from './mark-student.ts'
-import { MEMORY_LIMIT_MB } from './protocol.ts'
 import { listEntries, listStudents } from './students.ts'
 
 const MAX_FAILURE_CHARS = 300
@@ -30,8 +29,7 @@ export async function markClass(dir: string, options: ClassOptions): Promise<Row
   for (const warning of warnIfSolutionIsEdited(options.part)) printError(warning)
   printError(`marking ${pluralize(students.length, 'submission')} of ${options.part} …`)
   // One student's memory leak must not get another's process killed.
-  const fitInMemory = Math.floor(totalmem() / (1.5 * MEMORY_LIMIT_MB * 2 ** 20))
-  const limit = pLimit(Math.max(1, Math.min(availableParallelism(), fitInMemory)))
+  const limit = pLimit(workerCount())
   let doneCount = 0
   const rows = await withUntouched(options, (untouched) =>
     limit.map(students, async (student) => {

@@ -7,6 +7,7 @@ import { findEdits } from '../../src/dotest/edits.ts'
 import { type Baseline, findFixes } from '../../src/dotest/find-fix.ts'
 import { hideSlowShutdownWarning } from '../../src/dotest/pool-warning.ts'
 import { ScratchRepo } from '../docs/scratch.ts'
+import { GIT_OPTIONS } from '../git.ts'
 import { quote } from '../quote.ts'
 
 /**
@@ -67,8 +68,7 @@ describe('in a clone', { tags: 'slow' }, () => {
   const RESET_TIMER = quote('part1', '  private resetElectionTimer(): void {')
   const EXHAUSTIVE = { tags: 'exhaustive' }
 
-  const GIT =
-    'git -c user.name=test -c user.email=test@example.com -c commit.gpgsign=false'
+  const GIT = `git ${GIT_OPTIONS.join(' ')}`
 
   let repo: ScratchRepo
   beforeAll(async () => {

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { execa, execaSync, type Options } from 'execa'
 import { ROOT } from '../../src/cli/root.ts'
 import { freePorts } from '../../src/processes/ports.ts'
+import { GIT_OPTIONS } from '../git.ts'
 
 /** Commits the working tree, including uncommitted changes, to a new repository. */
 export function commitWorkingTree(repository: string): string {
@@ -14,7 +15,7 @@ export function commitWorkingTree(repository: string): string {
   const git = (...args: string[]) => execaSync('git', args, { cwd: repository })
   git('init', '--quiet')
   git('add', '.')
-  git('-c', 'user.name=test', '-c', 'user.email=test@localhost', 'commit', '-qm', 'All')
+  git(...GIT_OPTIONS, 'commit', '-qm', 'All')
   return repository
 }
 

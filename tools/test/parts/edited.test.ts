@@ -15,12 +15,16 @@ import {
   restoreCommand,
   undoCommand,
 } from '../../src/parts/edited.ts'
+import { GIT_OPTIONS } from '../git.ts'
 
 function newRepository() {
   const cwd = mkdtempSync(join(tmpdir(), 'raft-edited-'))
   onTestFinished(() => rmSync(cwd, { recursive: true }))
   const git = (args: string) =>
-    execFileSync('git', args.split(' '), { cwd, encoding: 'utf8' }).trim()
+    execFileSync('git', [...GIT_OPTIONS, ...args.split(' ')], {
+      cwd,
+      encoding: 'utf8',
+    }).trim()
   git('init -q')
   mkdirSync(join(cwd, 'part1/src'), { recursive: true })
   return { cwd, git }
@@ -32,7 +36,7 @@ test('a reader’s edits start after our last commit, or after a copy’s first'
     writeFileSync(join(cwd, 'part1/src/raft.ts'), `${i}`)
     git('add .')
     const user = `-c user.name=${author} -c user.email=${author}@example.com`
-    git(`${user} commit --no-gpg-sign -qm edit`)
+    git(`${user} commit -qm edit`)
     return git('rev-parse HEAD')
   })
   expect(lastTutorialCommit(cwd, 'part1', [first])).toBe(ours)
@@ -44,7 +48,7 @@ test('a reader’s edits start after our last commit, or after a copy’s first'
   expect(restore('3')).toBeNull()
 })
 
-const COMMIT = '-c user.name=a -c user.email=a@example.com commit --no-gpg-sign -qm edit'
+const COMMIT = 'commit -qm edit'
 
 test.each([
   ['unstaged', true, []],
@@ -74,5 +78,57 @@ test.each([
     git('restore part1')
     expect(readFileSync(edited, 'utf8')).toBe('ours')
     expect(existsSync(added)).toBe(true)
+  },
+)
+
+test.each([
+  ['pull', false],
+  ['notes push pull', false],
+  ['notes pull', false],
+  ['own-test pull', false],
+  ['pull-url', false],
+  ['edit push pull', false],
+  ['pull edit', true],
+  ['edit pull', true],
+  ['own-test push pull edit', true],
+  ['own-test push edit pull', true],
+])(
+  'in a fork, after “%s”, our update stays (edited: %s)',
+  { tags: 'slow' },
+  (steps, isEdited) => {
+    const { cwd, git } = newRepository()
+    const commit = (file: string, text: string) => {
+      writeFileSync(join(cwd, file), text)
+      git('add .')
+      git(COMMIT)
+    }
+    const read = (name: string) => readFileSync(join(cwd, 'part1/src', name), 'utf8')
+    const push = (remote: string) => git(`update-ref refs/remotes/${remote}/main HEAD`)
+    commit('part1/src/raft.ts', 'ours')
+    commit('part1/src/server.ts', 'old')
+    push('origin')
+    commit('part1/src/server.ts', 'new')
+    git('branch update')
+    git('reset -q --hard origin/main')
+    const actions: Record<string, () => unknown> = {
+      notes: () => commit('notes.md', 'theirs'),
+      'own-test': () => commit('part1/src/own.test.ts', 'theirs'),
+      edit: () => commit('part1/src/raft.ts', 'an experiment'),
+      push: () => push('origin'),
+      pull: () => {
+        git('update-ref refs/remotes/tutorial/main update')
+        git('merge -q --ff --no-edit tutorial/main')
+      },
+      'pull-url': () => git('pull -q --ff-only . update'),
+    }
+    for (const step of steps.split(' ')) actions[step]?.()
+    const command = undoCommand(cwd, 'part1/src')
+    expect(command !== null).toBe(isEdited)
+    if (command) {
+      git(command.replace(/^git /, ''))
+      expect(read('raft.ts')).toBe('ours')
+      expect(undoCommand(cwd, 'part1/src')).toBeNull()
+    }
+    expect(read('server.ts')).toBe('new')
   },
 )
