@@ -39,10 +39,12 @@ export class TrialRunner {
     this.tests = tests
     this.test = test
     const cpuAtStart = process.cpuUsage()
-    const deadline = performance.now() + TIME_LIMIT_MS
+    // Count polls instead of reading a clock, so that a sleeping laptop uses up no time.
+    let waitedMs = 0
     this.timer = setInterval(() => {
+      waitedMs += POLL_MS
       const { user, system } = process.cpuUsage(cpuAtStart)
-      if ((user + system) / 1000 < CPU_LIMIT_MS && performance.now() < deadline) return
+      if ((user + system) / 1000 < CPU_LIMIT_MS && waitedMs < TIME_LIMIT_MS) return
       this.isOutOfTime = true
       this.cancellation ??= tests.invalidate([])
     }, POLL_MS)

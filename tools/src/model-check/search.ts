@@ -73,7 +73,7 @@ export interface SearchOptions {
   readonly bounds: Bounds
   /** A goal state to look for, in addition to violations. */
   readonly isGoal: ((cluster: ClusterState) => boolean) | null
-  /** Polled periodically to decide whether to stop. */
+  /** Called before each state is expanded, to decide whether to stop. */
   readonly isOver: (states: number, depth: number) => boolean
 }
 
@@ -85,10 +85,8 @@ const ZERO_BOUNDS: Bounds = {
   doubled: 0,
 }
 
-/** The number of states to expand between two calls to `isOver`. */
-const CHECK_INTERVAL = 256
-
 /** `checkIsolation` covers the first states, and one per CHECK_INTERVAL after that. */
+const CHECK_INTERVAL = 256
 const ISOLATION_STATES = 2_000
 
 export class ModelChecker {
@@ -149,8 +147,7 @@ export class ModelChecker {
         const states = seen.size
         if (expandedCount < ISOLATION_STATES || expandedCount % CHECK_INTERVAL === 0)
           this.checkIsolation(cluster)
-        if (expandedCount % CHECK_INTERVAL === 0 && isOver(states, depth))
-          return { ...defaults, states, depth }
+        if (isOver(states, depth)) return { ...defaults, states, depth }
         for (const step of this.stepsFrom(cluster, bounds)) {
           const { after: end, violation } = this.take(cluster, step)
           if (violation) return { ...defaults, states, depth: depth + 1, end, violation }

@@ -3,7 +3,7 @@
 
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import { ROOT } from '../../src/cli/root.ts'
 import { loadPart } from '../../src/explore/load.ts'
 import { isCopySafe } from '../../src/model-check/copy-safety.ts'
@@ -186,3 +186,21 @@ function visibleStates(checker: ModelChecker, bounds: Partial<Bounds>): Set<stri
   expect(result.isAll).toBe(true)
   return states
 }
+
+test.each([
+  ['an hour’s pause', (reads: number) => (reads > 10 ? 3_600_000 : 0), null],
+  ['slow work', (reads: number) => reads * 500, INCONCLUSIVE_REASONS.time],
+])('only work uses up the time limit: %s', async (_, timeAt, inconclusive) => {
+  const part = await loadEditedPart()
+  // The module binds the clock as it loads, so this test needs its own copy.
+  const clock = vi.spyOn(performance, 'now')
+  const { search } = await import(
+    `${ROOT}/tools/src/model-check/task.ts?${!inconclusive}`
+  )
+  Reflect.deleteProperty(performance, 'now')
+  clock.mockClear().mockImplementation(() => timeAt(clock.mock.calls.length))
+  const bounds = boundsWith({ timeouts: 1 })
+  const report = search(part, { servers: 3, bounds, after: [], limitMs: 5_000 })
+  expect(report.inconclusive).toBe(inconclusive)
+  expect(clock.mock.calls.length).toBeGreaterThan(10)
+})
