@@ -96,6 +96,8 @@ export class Explorer {
     let stopAt = end
     let tally = EMPTY_TALLY
     const retries: SeedRange[] = []
+    // Batches finish in any order, but are counted in the order in which they started.
+    const uncounted: { result?: Tally }[] = []
     const nextRange = (): SeedRange | null => {
       const retry = retries.pop()
       if (retry || nextSeed >= stopAt || tally.events >= maxEvents) return retry ?? null
@@ -105,8 +107,14 @@ export class Explorer {
     }
     const runBatches = async () => {
       for (let range = nextRange(); range; range = nextRange()) {
+        const batch: { result?: Tally } = {}
+        uncounted.push(batch)
         const { result, stuckAt } = await this.runRange(search, range)
-        tally = addTallies(tally, result)
+        batch.result = result
+        for (; uncounted[0]?.result; uncounted.shift()) {
+          const isOver = tally.events >= maxEvents || (tally.found[0] && !keepGoing)
+          if (!isOver) tally = addTallies(tally, uncounted[0].result)
+        }
         if (stuckAt !== null && keepGoing) {
           // The killed worker's results for this batch are lost, so rerun the rest.
           retries.push(
@@ -115,13 +123,13 @@ export class Explorer {
           )
         }
         // Lower seeds must still finish, because one of them may fail too.
-        const firstFailure = tally.found[0]
+        const firstFailure = result.found[0]
         if (firstFailure && !keepGoing) stopAt = Math.min(stopAt, firstFailure.seed)
         onProgress?.(tally)
       }
     }
     await Promise.all(Array.from({ length: this.jobs }, runBatches))
-    return mergeTallies([tally], keepGoing)
+    return tally
   }
 
   /** Runs one schedule. @returns null if it violates no invariant. */

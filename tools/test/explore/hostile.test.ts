@@ -55,10 +55,12 @@ async function exploreWithInjected(snippet: string, options: SearchOptions) {
 
 describe('a part', SLOW, () => {
   test('that hangs is reported with its seed', async () => {
-    const { found } = await exploreWithInjected('for (;;) {}', {
+    const { found, seeds } = await exploreWithInjected('for (;;) {}', {
       seeds: 40,
       seconds: 1.5,
     })
+    // The second worker's failure, at seed 21, isn't counted.
+    expect(seeds).toBe(1)
     expect(found.map(({ seed, violation }) => [seed, violation.invariant])).toEqual([
       [1, TERMINATION_INVARIANT],
     ])
