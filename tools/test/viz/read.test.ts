@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readdirSync, statSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { writeTimelines } from '../../src/viz/index.ts'
@@ -255,6 +255,12 @@ describe('files', () => {
       'three.html',
       'two.html',
     ])
+  })
+
+  test('a page has the license notice of the font that it embeds', async () => {
+    const { pages } = await write(logOf(start, end), { outDir: newTempDir() })
+    const html = readFileSync(pages[0]?.file ?? '', 'utf8')
+    expect(html).toMatch(/font\/woff2.*Permission is hereby granted.*<\/style>/s)
   })
 
   test('the pages of more than 100 tests share their script and style', {

@@ -74,7 +74,7 @@ async function fingerprint({ folder }: PageKind): Promise<string> {
   hash.update(version)
   for (const dir of new Set([...sourceDirs, folder])) {
     for (const name of (await readdir(dir, { recursive: true })).sort()) {
-      if (!/\.(ts|css|woff2)$/.test(name)) continue
+      if (!/\.(ts|css|woff2|txt)$/.test(name)) continue
       hash.update(`\n${name}\n`).update(await readFile(join(dir, name)))
     }
   }
@@ -83,11 +83,14 @@ async function fingerprint({ folder }: PageKind): Promise<string> {
 
 async function bundle({ folder, entries }: PageKind): Promise<Assets> {
   const { build } = await import('esbuild')
+  // Every page embeds the font, whose license requires its notice in each copy.
+  const license = await readFile(join(pageDir, 'symbols-license.txt'), 'utf8')
   const result = await build({
     entryPoints: entries.map((name) => join(folder, name)),
     outdir: 'out',
     bundle: true,
     loader: { '.woff2': 'dataurl' },
+    footer: { css: `/* The Symbols font is a subset of DejaVu Sans.\n\n${license}*/` },
     minify: true,
     write: false,
     charset: 'utf8',
