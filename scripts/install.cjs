@@ -25,6 +25,8 @@ const PNPM_OPTIONS = [
   // It installs the whole workspace anyway, but with this it doesn't list the packages.
   '--recursive',
   '--config.update-notifier=false',
+  // With package-lock=false in an .npmrc, pnpm would ignore the lockfile.
+  '--config.lockfile=true',
   // Otherwise pnpm would prompt before replacing packages, and block other installs.
   '--config.confirm-modules-purge=false',
 ]
@@ -77,15 +79,35 @@ async function install(root, location) {
     )
   }
   if (result.status !== 0) {
-    const isBroken = BROKEN_LOCKFILE.test(result.output)
-    const advice = isBroken ? RESTORE_LOCKFILE : 'Fix the problem above, and try again.'
-    giveUp(advice, result.status ?? 1)
+    giveUp(adviceFor(result.output, root), result.status ?? 1)
   }
   write(LOCATION, location)
   write(PACKAGE_LIST, listPackages(root))
   // Without a lockfile of its own, a later `npm install` reads pnpm's symlinks and crashes.
   if (!has('package-lock.json'))
     write('package-lock.json', '{"lockfileVersion":3,"packages":{"":{}}}\n')
+}
+
+/**
+ * @param {string} output what pnpm printed.
+ * @param {string} root
+ * @returns {string}
+ */
+function adviceFor(output, root) {
+  if (BROKEN_LOCKFILE.test(output)) return RESTORE_LOCKFILE
+  if (output.includes('EACCES')) return sudoAdvice(root)
+  return 'Fix the problem above, and try again.'
+}
+
+/**
+ * @param {string} root
+ * @returns {string}
+ */
+function sudoAdvice(root) {
+  return (
+    'If you once used sudo in this clone, take its files back:\n' +
+    `  sudo chown -R "$USER" '${root.replaceAll("'", "'\\''")}'`
+  )
 }
 
 /**
@@ -161,4 +183,4 @@ function list(folder) {
   }
 }
 
-module.exports = { install }
+module.exports = { install, sudoAdvice }

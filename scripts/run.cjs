@@ -16,14 +16,14 @@ if (major < 20 || (major === 20 && minor < 19)) {
 if (major === 21 || (major === 22 && minor < 2))
   fail(`Node ${process.version} has no CRC-32. Install 22.2 or later from nodejs.org.`)
 
-const { closeSync, openSync, readFileSync, realpathSync } = require('node:fs')
+const fs = require('node:fs')
 const { runMain } = require('node:module')
 const { dirname, resolve } = require('node:path')
 const { isatty } = require('node:tty')
 
 // Node reads package.json to load our next file, and would fail with a stack trace.
 try {
-  JSON.parse(readFileSync(resolve(__dirname, '../package.json'), 'utf8').trim())
+  JSON.parse(fs.readFileSync(resolve(__dirname, '../package.json'), 'utf8').trim())
 } catch (error) {
   fail(
     `error: cannot read package.json: ${/** @type {Error} */ (error).message}\n` +
@@ -32,11 +32,30 @@ try {
   )
 }
 
-const { install } = require('./install.cjs')
+const { install, sudoAdvice } = require('./install.cjs')
 const windows = require('./windows.cjs')
 
 const IS_WINDOWS = process.platform === 'win32'
 const ROOT = canonical(dirname(__dirname))
+
+/** Learners run these all the time, and a cached bundle starts much sooner than tsx. */
+const BUNDLED_COMMAND = /^tools\/src\/(exercise|explore|grade)\/cli\.ts$/
+
+/**
+ * The folders that other people's programs write to. They would print a stack trace.
+ *
+ * @type {Record<string, string[]>}
+ */
+const CACHES = {
+  'node_modules/vitest/vitest.mjs': [
+    'node_modules/.vite-temp',
+    'node_modules/.experimental-vitest-cache',
+  ],
+  'docs/node_modules/vitepress/bin/vitepress.js': [
+    'docs/node_modules/.vite-temp',
+    'docs/.vitepress/cache',
+  ],
+}
 
 /**
  * @param {string | undefined} file relative to the repository.
@@ -47,14 +66,17 @@ async function launch(file, args) {
   if (IS_WINDOWS) checkDeletion(file, args)
   else if (!isatty(1)) process.on('exit', leaveTerminalAlone)
   // Windows links packages with junctions, which hold absolute paths.
-  await install(ROOT, IS_WINDOWS ? ROOT : '').catch((error) =>
+  await install(ROOT, IS_WINDOWS ? ROOT : '').catch((error) => {
+    failIfDenied(error)
     fail(
       `error: cannot install the packages: ${error.message}\n` +
         'Check that you may write there, and close any program that uses the folder.\n' +
         'If that fails, delete every node_modules folder in the clone, and try again.',
-    ),
-  )
+    )
+  })
   if (file === undefined) return
+  for (const folder of CACHES[file] || []) checkWritable(resolve(ROOT, folder))
+  process.on('uncaughtExceptionMonitor', failIfDenied)
   if (IS_WINDOWS) process.chdir(canonical(process.cwd()))
   const repaired = IS_WINDOWS ? args.map(windows.repairFolder) : args
   process.argv.splice(1, Infinity, resolve(ROOT, file), ...repaired)
@@ -62,7 +84,9 @@ async function launch(file, args) {
     const [name = '', ...value] = process.argv.splice(2, 1).join().split('=')
     process.env[name] = value.join('=')
   }
-  if (file.endsWith('.ts')) {
+  if (BUNDLED_COMMAND.test(file)) {
+    process.argv.splice(1, 0, resolve(ROOT, 'tools/bin/bundled.js'))
+  } else if (file.endsWith('.ts')) {
     // @ts-expect-error: this entry point has no types, since it exports nothing to use.
     await import('tsx')
     // For the programs that start others with their own options.
@@ -72,16 +96,33 @@ async function launch(file, args) {
   runMain()
 }
 
+/** @param {string} folder it need not exist yet. */
+function checkWritable(folder) {
+  if (!fs.existsSync(folder)) return checkWritable(dirname(folder))
+  try {
+    fs.accessSync(folder, fs.constants.W_OK)
+  } catch (error) {
+    failIfDenied(error)
+  }
+}
+
+/** @param {unknown} error */
+function failIfDenied(error) {
+  const { code, path, message } = Object(error)
+  if (code === 'EACCES' && String(path).startsWith(`${ROOT}/`))
+    fail(`error: ${message}\n${sudoAdvice(ROOT)}`)
+}
+
 /**
  * On exit, Node restores the terminal settings that it saw at startup. In `… | less`,
  * those may be the pager's, with echo off. Node skips a descriptor that has been reopened.
  */
 function leaveTerminalAlone() {
   for (const fd of [0, 2].filter(isatty)) {
-    closeSync(fd)
+    fs.closeSync(fd)
     try {
       // This takes the freed number, so that an uncaught error still gets printed.
-      openSync('/dev/tty', 'r+')
+      fs.openSync('/dev/tty', 'r+')
     } catch {}
   }
 }
@@ -114,7 +155,7 @@ function checkDeletion(file, args) {
  * @returns {string}
  */
 function canonical(folder) {
-  const real = IS_WINDOWS ? realpathSync.native(folder) : folder
+  const real = IS_WINDOWS ? fs.realpathSync.native(folder) : folder
   return real.startsWith('\\\\') ? folder : real
 }
 

@@ -5,6 +5,7 @@
  * fake npx that prints its arguments.
  */
 import {
+  appendFileSync,
   cpSync,
   existsSync,
   mkdirSync,
@@ -83,10 +84,17 @@ function install() {
   return { exitCode, stderr }
 }
 
+function launch(...args: string[]) {
+  const command = ['-r', './version.cjs', 'scripts/run.cjs', ...args]
+  return execaSync(process.execPath, command, { cwd: folder, reject: false })
+}
+
 const NO_OP = { exitCode: 0, stderr: '' }
 
 test('packages are installed only once', () => {
-  expect(install().stderr).toMatch(/^Installing .*\nnpx --yes --package=pnpm.*\n$/)
+  expect(install().stderr).toMatch(
+    /^Installing .*\nnpx --yes --package=pnpm.*lockfile=true.*\n$/,
+  )
   expect(install()).toEqual(NO_OP)
 })
 
@@ -157,6 +165,7 @@ test.each(['ERR_PNPM_OUTDATED_LOCKFILE', 'ERR_PNPM_LOCKFILE_CONFIG_MISMATCH'])(
 
 test.each([
   ['ERR_PNPM_FETCH_404', 'Fix the problem above'],
+  ['EACCES', 'sudo chown -R'],
   ['ERR_PNPM_BROKEN_LOCKFILE', 'git checkout HEAD -- pnpm-lock.yaml'],
 ])('%s is shown with advice, and leaves the lockfile alone', (code, advice) => {
   failWhenFrozen(code)
@@ -250,6 +259,47 @@ test.each([
 })
 
 const ARGS = ['two words', `it's "$HOME"`, '', '*', '--x=\\n']
+
+test.each([
+  ['a program’s own error', 'a.cjs', 'timelines'],
+  ['Vitest’s cache', 'node_modules/vitest/vitest.mjs', 'node_modules/.vite-temp'],
+])('after sudo, %s gets advice instead of a stack trace', (_, program, denied) => {
+  install()
+  mkdirSync(join(folder, denied))
+  // Root would be allowed anything.
+  appendFileSync(
+    join(folder, 'version.cjs'),
+    `\nrequire('fs').accessSync = (path) => {
+      throw Object.assign(new Error('denied: ' + path), { code: 'EACCES', path })
+    }`,
+  )
+  writeFileSync(
+    join(folder, 'a.cjs'),
+    "require('fs').accessSync(__dirname + '/timelines')",
+  )
+  const { exitCode, stderr } = launch(program)
+  expect(exitCode).toBe(1)
+  expect(stderr.trimEnd().split('\n')).toEqual([
+    `error: denied: ${join(folder, denied)}`,
+    expect.stringContaining('sudo'),
+    `  sudo chown -R "$USER" '${folder}'`,
+  ])
+})
+
+test('the grader starts from a cached bundle, until one of its sources changes', () => {
+  rmSync(join(folder, 'node_modules'), { recursive: true })
+  symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'))
+  cpSync(join(ROOT, 'tools/bin'), join(folder, 'tools/bin'), { recursive: true })
+  const file = 'tools/src/grade/cli.ts'
+  mkdirSync(join(folder, file, '..'), { recursive: true })
+  for (const word of ['before', 'after']) {
+    const code = `console.log(JSON.stringify(['${word}', ...process.argv.slice(1)]))`
+    writeFileSync(join(folder, file), code)
+    const { stdout } = launch(file, ...ARGS)
+    expect(JSON.parse(stdout)).toEqual([word, join(folder, file), ...ARGS])
+  }
+  expect(readdirSync(join(folder, 'dist/compiled'))).toHaveLength(1)
+})
 
 test('the launcher makes a TypeScript file the main program of its own process', async () => {
   rmSync(join(folder, 'node_modules'), { recursive: true })
