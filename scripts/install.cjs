@@ -25,8 +25,10 @@ const PNPM_OPTIONS = [
   // It installs the whole workspace anyway, but with this it doesn't list the packages.
   '--recursive',
   '--config.update-notifier=false',
-  // With package-lock=false in an .npmrc, pnpm would ignore the lockfile.
+  // A personal .npmrc could make pnpm ignore the lockfile, or leave out packages.
   '--config.lockfile=true',
+  '--prod=false',
+  '--config.optional=true',
   // Otherwise pnpm would prompt before replacing packages, and block other installs.
   '--config.confirm-modules-purge=false',
 ]
