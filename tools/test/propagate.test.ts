@@ -214,6 +214,13 @@ describe('in a checkout', { tags: 'slow' }, () => {
     ])
   })
 
+  test('an edit that skips the earliest part stays drift', () => {
+    write('part2/test/lab.ts', 'new\n')
+    expect(run()).toEqual([])
+    expect(read('part3/test/lab.ts')).toBe('new\n')
+    expect(changedDiffs(root, 'part1', 'part2')).toEqual(['part2/test/lab.ts'])
+  })
+
   test('new and deleted files are propagated, but a part’s own README is not', () => {
     write('part1/src/new/file.ts', 'new\n')
     write('part1/README.md', 'one\n')

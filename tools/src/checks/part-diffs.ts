@@ -26,7 +26,8 @@ export function changedDiffs(root: string, before: string, part: string): string
 
 /**
  * The fingerprint file's text, with the diffs between consecutive `parts` accepted.
- * @param paths limits it to these files.
+ * @param paths limits it to these files, and then only if they differed already. A new
+ *   difference usually means that the edit wasn't made in the earliest part.
  */
 export function withDiffsRecorded(
   root: string,
@@ -37,9 +38,11 @@ export function withDiffsRecorded(
     {},
     ...parts.slice(1).map((part, i) => fingerprintsOf(root, parts[i] as string, part)),
   )
-  const isAccepted = (path: string) => paths?.includes(path) ?? true
+  const recorded = readRecorded(root)
+  const isAccepted = (path: string) =>
+    !paths || (paths.includes(path) && path in recorded)
   const entries = [
-    ...Object.entries(readRecorded(root)).filter(([path]) => !isAccepted(path)),
+    ...Object.entries(recorded).filter(([path]) => !isAccepted(path)),
     ...Object.entries(current).filter(([path]) => isAccepted(path)),
   ].sort(([a], [b]) => (a < b ? -1 : 1))
   return `${JSON.stringify(Object.fromEntries(entries), null, 2)}\n`
