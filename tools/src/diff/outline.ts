@@ -11,7 +11,7 @@ export interface StepOutline {
   /** The heading in the chapter. */
   readonly chapter: string
   /**
-   * Two or three short sentences: the problem, then the remedy. Names from the step's
+   * A few short sentences: the problem, then the remedy. Names from the step's
    * code go in backticks, and the title of another step goes in square brackets.
    */
   readonly sentence: string

@@ -90,9 +90,10 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Commit',
         chapter: 'Committing',
         sentence:
-          "Even an entry on a majority can be overwritten, if it's from an earlier " +
-          'term (Figure 8). So `advanceCommitIndex` counts copies only for an entry ' +
-          'of the current term. Earlier entries commit with it.',
+          'An entry from an earlier term can be overwritten even if a majority has ' +
+          'it, because a server whose last entry has a higher term could still be ' +
+          'elected. So `advanceCommitIndex` counts copies only for an entry of the ' +
+          'current term. Earlier entries commit with it.',
         central: { 'raft.ts': 'advanceCommitIndex onAppendReply' },
         rest: { 'raft.ts': 'sendHeartbeats' },
       },
@@ -170,7 +171,7 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
           'A late rejection could cause a needless resend, and a lost batch would ' +
           'block its follower forever. So the leader ignores a rejection if the batch ' +
           'in flight is no longer the `awaited` one. To find a lost batch, it sends ' +
-          'an empty request, which the follower rejects.',
+          'an empty request, which the follower rejects if it lacks the batch.',
         central: { 'raft.ts': 'onAppendReply onAccepted onRejected' },
         rest: { 'raft.ts': 'sendAppendEntries' },
       },
@@ -262,9 +263,11 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Send reads through the log',
         chapter: 'Stale reads',
         sentence:
-          'A deposed leader may not know it, so reading its own store, as `readStale` ' +
-          'does, can return old values. So even a read goes to `submit`. If a quorum ' +
-          "was already in a newer term, the read can't commit in the old one.",
+          'A leader may not know that it has been replaced, so reading its own store, ' +
+          'as `readStale` does, can miss a completed write. So even a read goes to ' +
+          "`submit`. A leader that was already replaced can't commit it, because a " +
+          'quorum rejects its old term. That makes the store linearizable: it behaves ' +
+          'like a single copy.',
         central: { 'service.ts': 'request readStale' },
       },
       {
@@ -288,7 +291,8 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         sentence:
           'A retry is a new log entry, and would execute again. So every attempt at a ' +
           'write carries the same client ID and sequence number (`serial`). Servers ' +
-          'answer a duplicate with the `cached` response.',
+          "keep a session for each client, which records its writes' responses, and " +
+          'answer a duplicate with the `cached` one.',
         central: {
           'sessions.ts': 'executeOnce executeEntry',
           'client.ts': 'executeOnce',
@@ -312,10 +316,12 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Expire sessions',
         chapter: 'Session expiry',
         sentence:
-          'If each server timed sessions by its own clock, they would disagree on ' +
-          'which writes to execute. So the leader stamps some entries with the time ' +
-          '`elapsed` since its election. Applying them advances a shared `time`, the ' +
-          'only clock that `expire` reads.',
+          'A client may never return, so its session (its cached responses) must ' +
+          'expire, and its later writes are then rejected. If each server used its ' +
+          'own clock for that, they would disagree on which writes to execute. So the ' +
+          'leader stamps some entries with the time `elapsed` since its election. ' +
+          'Applying them advances a shared `time`, the only clock that `expire` ' +
+          'reads.',
         central: { 'sessions.ts': 'advanceTime expire', 'service.ts': 'request' },
         rest: { 'sessions.ts': 'apply use evictOverLimit' },
       },
@@ -365,10 +371,11 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Read under a lease',
         chapter: 'Leader leases',
         sentence:
-          'Every read still waits for a round of heartbeats. With leases, followers ' +
-          'promise not to vote for `leaseLimitMs` after each one, so the leader can ' +
-          'skip the round while `isLeased`. It ends its lease early, to allow for ' +
-          'clock drift.',
+          'Every read still waits for a round of heartbeats. With leases, a follower ' +
+          'that gets a heartbeat promises not to vote until at least `leaseLimitMs` ' +
+          "has passed. While a quorum's promises last (`isLeased`), no other leader " +
+          'can be elected, so the leader skips the round. It ends its lease early, to ' +
+          'allow for clock drift.',
         central: { 'reads.ts': 'isLeased constructor add' },
         rest: {
           'raft.ts': `LEASE_PROMISE_MS lease leaseLimitMs constructor becomeLeader
@@ -549,10 +556,11 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Keep configurations in the log',
         chapter: 'When a configuration takes effect',
         sentence:
-          'A commit proves that a quorum stores an entry, but not that they know it ' +
-          'has committed. So a server uses the `latest` member list, or ' +
-          "configuration, in its log at once, and falls back if it's overwritten. By " +
-          'the time that entry commits, a quorum has already switched.',
+          'The member list, or configuration, is a log entry. If servers waited for ' +
+          "it to commit, those that hadn't heard of the commits could fall two " +
+          'changes behind, and form a quorum of their own. So a server uses the ' +
+          "`latest` configuration in its log at once, and falls back if it's " +
+          'overwritten. By the time the entry commits, a quorum has already switched.',
         central: { 'configuration.ts': 'replaceFrom latest', 'raft.ts': 'replaceFrom' },
         rest: {
           'messages.ts': 'LogEntry PlacedConfiguration',
@@ -563,10 +571,12 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Wait before the next change',
         chapter: 'The single-server change bug',
         sentence:
-          'Two single-server changes, even by different leaders, could add up to ' +
-          'disjoint quorums. So a leader waits until the previous change and its own ' +
-          "no-op (`firstIndex`) have committed. A server that has the no-op won't " +
-          "vote for one whose log ends in an earlier leader's competing change.",
+          'Two changes add up to a difference of two servers, so the quorums may not ' +
+          'overlap. A leader therefore waits until the previous change has committed. ' +
+          'But an earlier leader may have begun a change that this one never saw, so ' +
+          'it also waits for its own no-op (`firstIndex`) to commit. A server with ' +
+          'that other change can no longer win an election, because it needs a vote ' +
+          'from a server with the no-op, whose log is more up to date.',
         central: { 'changes.ts': 'immediateOutcome' },
         rest: {
           'messages.ts': 'Outcome OnOutcome',
@@ -645,10 +655,11 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Remove the leader',
         chapter: 'Removing the leader',
         sentence:
-          'A leader that appends its own removal may have the only copy of that ' +
-          "entry. In a cluster of two, the other server can't be elected then, " +
-          'because its log is behind. So the leader stays, and may even campaign ' +
-          'again (`mayCampaign`), until it knows that the entry has committed.',
+          "A leader that appends its own removal can't leave yet, because it may have " +
+          'the only copy of that entry. In a cluster of two, the other server would ' +
+          "still need its vote, and couldn't get it with a shorter log. So the leader " +
+          'stays, and may even campaign again (`mayCampaign`), until it knows that ' +
+          'the entry has committed.',
         central: {
           'changes.ts': 'noteCommitted',
           'configuration.ts': 'mayCampaign',
