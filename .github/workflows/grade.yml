@@ -1,6 +1,5 @@
 # For teaching: grades every push to a copy of this repository that has student code in
-# exercises/. Remove that directory from .gitignore first. Don't run
-# `git init exercises` there: with exercises/.git, a push contains none of the code.
+# exercises/. To set it up, see "Teaching a class" in docs/exercises.md.
 name: Grade
 on:
   push:
