@@ -35,8 +35,8 @@ jumps if libfaketime is installed.
 After each round of about 20 seconds, the cluster is healed and every key is
 read. All servers must then have the same data, and the history must be
 linearizable. The seed fixes the faults and operations, but real processes never
-run the same way twice. A failed round's files are saved, and its faults.ndjson
-lists each fault with its "kind" and a "description".
+run the same way twice. If round N fails, round-N-faults.ndjson lists each
+fault's "kind" and "description".
 
 kill -9 cannot expose a missing fsync, because written data survives in the page
 cache. The simulator's power failures can: see npm run explore.

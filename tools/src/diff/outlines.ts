@@ -317,8 +317,8 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         chapter: 'Session expiry',
         sentence:
           'A client may never return, so its session (its cached responses) must ' +
-          'expire, and its later writes are then rejected. If each server used its ' +
-          'own clock for that, they would disagree on which writes to execute. So the ' +
+          'expire. Servers reject a write in an expired session, so with separate ' +
+          'clocks, they would disagree on which writes to execute. Instead, the ' +
           'leader stamps some entries with the time `elapsed` since its election. ' +
           'Applying them advances a shared `time`, the only clock that `expire` ' +
           'reads.',
@@ -556,11 +556,13 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Keep configurations in the log',
         chapter: 'When a configuration takes effect',
         sentence:
-          'The member list, or configuration, is a log entry. If servers waited for ' +
-          "it to commit, those that hadn't heard of the commits could fall two " +
-          'changes behind, and form a quorum of their own. So a server uses the ' +
-          "`latest` configuration in its log at once, and falls back if it's " +
-          'overwritten. By the time the entry commits, a quorum has already switched.',
+          'The member list, or configuration, is a log entry. If servers switched ' +
+          'only once they knew that it had committed, a quorum of the old members ' +
+          'could store several changes, yet still elect a leader among themselves. So ' +
+          'a server uses the `latest` configuration in its log at once, and falls ' +
+          "back if it's overwritten. Once the entry commits, a server that lacks it " +
+          "can't win a later term: it would need a vote from one whose log is more up " +
+          'to date.',
         central: { 'configuration.ts': 'replaceFrom latest', 'raft.ts': 'replaceFrom' },
         rest: {
           'messages.ts': 'LogEntry PlacedConfiguration',
@@ -571,12 +573,12 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         title: 'Wait before the next change',
         chapter: 'The single-server change bug',
         sentence:
-          'Two changes add up to a difference of two servers, so the quorums may not ' +
-          'overlap. A leader therefore waits until the previous change has committed. ' +
+          'Two changes can make a difference of two servers, and then the quorums may ' +
+          'not overlap. So a leader waits until the previous change has committed. ' +
           'But an earlier leader may have begun a change that this one never saw, so ' +
           'it also waits for its own no-op (`firstIndex`) to commit. A server with ' +
-          'that other change can no longer win an election, because it needs a vote ' +
-          'from a server with the no-op, whose log is more up to date.',
+          "that other change then can't win a later term: each of its quorums " +
+          'includes a server whose log is more up to date.',
         central: { 'changes.ts': 'immediateOutcome' },
         rest: {
           'messages.ts': 'Outcome OnOutcome',
@@ -631,8 +633,10 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         sentence:
           'Clients keep writing, so a learner may never have the very last entry. So ' +
           'it catches up in rounds, each covering the entries that existed when it ' +
-          "began (`roundEnd`). It becomes a member after a round that's shorter than " +
-          'an election timeout, unless the leader has given up on it.',
+          "began (`roundEnd`). After a round that's shorter than an election timeout, " +
+          'it lacks only what arrived meanwhile, so waiting for it should delay ' +
+          'commits less than an election would. It then becomes a member, unless the ' +
+          'leader has given up on it.',
         central: { 'changes.ts': 'CatchUp advanceCatchUp noteAnswer goOn' },
         rest: {
           'raft.ts': `onAccepted onSnapshotReply sendHeartbeats disconnectedAt
@@ -657,9 +661,9 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         sentence:
           "A leader that appends its own removal can't leave yet, because it may have " +
           'the only copy of that entry. In a cluster of two, the other server would ' +
-          "still need its vote, and couldn't get it with a shorter log. So the leader " +
-          'stays, and may even campaign again (`mayCampaign`), until it knows that ' +
-          'the entry has committed.',
+          "still need the leader's vote, and couldn't get it with a shorter log. So " +
+          'the leader stays, and may even campaign again (`mayCampaign`), until it ' +
+          'knows that the entry has committed.',
         central: {
           'changes.ts': 'noteCommitted',
           'configuration.ts': 'mayCampaign',
