@@ -145,6 +145,7 @@ test('Log Matching: an entry is changed in the middle of a log', () => {
   // `observe` only looks at the end of the log, which is why `audit` exists.
   expect(violatedInvariant(() => checker.observe(0, follower))).toBe(null)
   expect(violatedInvariant(() => checker.audit(0, follower))).toBe('Log Matching')
+  expect(() => checker.audit(0, follower)).toThrow('with an equal copy')
 })
 
 test('Monotonic Commit: the commit index decreases or passes the end of the log', () => {
@@ -196,6 +197,18 @@ test('State Machine Safety: a server removes a committed entry', () => {
   const state = { term: 1, log: [A], commitIndex: 1 }
   expect(violationAfter([0, state], [0, { ...state, term: 2, log: [] }])).toBe(
     'State Machine Safety',
+  )
+})
+
+test.each([
+  ['rewrote committed entry 1 with an equal copy', [{ ...A }, { ...B }]],
+  ['removed entry 2,', [{ ...A }]],
+  ['removed entry 2,', [{ ...A }, C]],
+])('State Machine Safety: a server %s', (message, log) => {
+  const checker = new InvariantChecker(INVARIANTS)
+  checker.observe(0, view({ term: 1, log: [A, B], commitIndex: 2 }))
+  expect(() => checker.observe(0, view({ term: 2, log, commitIndex: 2 }))).toThrow(
+    message,
   )
 })
 

@@ -12,11 +12,20 @@ export const stateMachineSafety: Invariant = {
     const committed: Entry[] = []
     return {
       memory: committed,
-      removed({ id, before }, index) {
-        if (index > before.commitIndex) return
+      removed({ id, before, now }, firstIndex) {
+        if (firstIndex > before.commitIndex) return
+        for (let index = firstIndex; index <= before.commitIndex; index += 1) {
+          if (isSameEntry(before.entryAt(index), now.entryAt(index))) continue
+          return {
+            message: `server ${id} removed entry ${index}, which it had already committed`,
+            evidence: [{ kind: 'commit', server: id, index }],
+          }
+        }
         return {
-          message: `server ${id} removed entry ${index}, which it had already committed`,
-          evidence: [{ kind: 'commit', server: id, index }],
+          message:
+            `server ${id} rewrote committed entry ${firstIndex} with an equal copy; ` +
+            'on a disk, a crash during that write could lose the entries after it',
+          evidence: [{ kind: 'commit', server: id, index: firstIndex }],
         }
       },
       committed({ id }, index, entry) {
