@@ -23,7 +23,7 @@ import {
   type RequestVoteReply,
 } from '../../src/raft.ts'
 import { MemoryStorage } from '../../src/storage.ts'
-import { TIMING } from './rules-setup.ts'
+import { addedFields, TIMING } from './rules-setup.ts'
 import { noOpStateMachine } from './single-server.ts'
 
 /** The election timeout when `random` returns 0. */
@@ -75,7 +75,7 @@ export function oneServerOf(
   const server = new ConsensusModule({
     id: 0,
     members: ids.map(member),
-    connect: (others) => others.map(createPeer),
+    connect: (others) => others.map((each) => addedFields.toReplies(createPeer(each))),
     clock,
     random: () => 0,
     logger: silentLogger,
@@ -85,6 +85,7 @@ export function oneServerOf(
     ...options,
     timing: { ...TIMING, ...options.timing },
   })
+  addedFields.toEntries(server)
   server.start()
 
   /** These peers reply to all their requests, granting votes and accepting entries. */
