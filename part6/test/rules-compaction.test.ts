@@ -76,11 +76,12 @@ test('compaction does not change whether a follower accepts the next entry (7)',
 })
 
 test('compaction does not change how a leader commits the next entry (7)', () => {
-  expectNoDifference(({ server, clock, votes, appends }) => {
+  const replicate = ({ server, clock, votes, appends, chunks }: Cluster) => {
     timeOut(server, clock)
     votes[0]?.reply({ term: 4, voteGranted: true })
     clock.advance(HEARTBEAT_MS)
     const args = appends.find(({ args }) => args.entries.length > 0)?.args
+    for (const { reply } of chunks) reply({ term: 4, installed: true, received: 0 })
     acknowledge(appends, 1)
     clock.advance(HEARTBEAT_MS)
     return {
@@ -88,7 +89,11 @@ test('compaction does not change how a leader commits the next entry (7)', () =>
       prevLogTerm: args?.prevLogTerm,
       hasCommitted: server.report().commitIndex > LAST.index,
     }
-  })
+  }
+  // A leader that starts nextIndex lower can't send the same entries once they're gone.
+  const startsLower = replicate(restartedServer(false)).prevLogIndex !== LAST.index
+  referenceOnly(() => expect(startsLower).toBe(false))
+  expectNoDifference(startsLower ? (each) => replicate(each).hasCommitted : replicate)
 })
 
 /** Adds entries 4 to 6, of terms 4, 4 and 5. */
@@ -119,7 +124,7 @@ test('compaction does not make a leader back up into its snapshot (7)', () => {
     clock.advance(0)
     expect(appends).not.toEqual([])
     // The followers' entries 4 to 6 are all of term 4.
-    for (const { reply } of appends.splice(0))
+    for (const { reply } of appends.filter(({ args }) => args.prevLogIndex > 5))
       reply({ term: 6, success: false, conflictTerm: 4, conflictIndex: 4 })
     clock.advance(HEARTBEAT_MS)
     return (
@@ -160,8 +165,10 @@ test('a request that starts inside the snapshot deletes no entries (7)', () => {
       const entries = log.slice(prevLogIndex, lastIndex)
       // Rejecting it is safe too.
       const reply = server.appendEntries({ ...heartbeat(5, 1), ...previous, entries })
-      const end = reply?.success ? Math.max(6, lastIndex) : 6
-      expect(server.log).toEqual(log.slice(LAST.index, end))
+      // So is a success whose added field says how far the log matches, as in etcd.
+      const isPlainSuccess = reply?.success && Object.keys(reply).length === 2
+      const end = Math.max(6, isPlainSuccess ? lastIndex : server.report().lastLogIndex)
+      expect(server.log).toMatchObject(log.slice(LAST.index, end))
     }
   }
 })

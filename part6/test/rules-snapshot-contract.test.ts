@@ -68,7 +68,7 @@ test('a snapshot is written one chunk at a time', () => {
 test('the new log has the entries that follow the snapshot', () => {
   const follower = startFollower()
   finishSnapshot(follower)
-  expect(afterCrash(follower.storage).log).toEqual(entriesAfter(2, 1, 1))
+  expect(afterCrash(follower.storage).log).toMatchObject(entriesAfter(2, 1, 1))
 })
 
 test.each<[string, (follower: Cluster) => void]>([
@@ -93,7 +93,7 @@ test('a leader syncs the last entry of a snapshot before it starts a new log', (
   }
   expect(server.report().lastApplied).toBe(last + 1)
   server.takeSnapshot()
-  expect(afterCrash(storage).log).toEqual(server.log)
+  expect(server.log).toMatchObject(afterCrash(storage).log)
 })
 
 test('a superseded snapshot is discarded, and its callers get the installed one', () => {
@@ -245,8 +245,8 @@ test('installing a snapshot keeps the rest of a log that was compacted', () => {
   expect(server.base.index, 'the last compacted entry').toBe(2)
   server.installSnapshot(chunk(4, { lastIncludedTerm: 1 }))
   expect(server.report()).toMatchObject({ commitIndex: 4, lastLogIndex: 6 })
-  expect(server.log.slice(-2)).toEqual(entriesAfter(4, 1, 1))
-  expect(afterCrash(storage).log.slice(-2)).toEqual(entriesAfter(4, 1, 1))
+  expect(server.log.slice(-2)).toMatchObject(entriesAfter(4, 1, 1))
+  expect(afterCrash(storage).log.slice(-2)).toMatchObject(entriesAfter(4, 1, 1))
 })
 
 test('installing a snapshot over a longer log loses no later entry in a restart', () => {
@@ -255,7 +255,9 @@ test('installing a snapshot over a longer log loses no later entry in a restart'
   const entries = entriesAfter(3, 2)
   const args = { ...heartbeat(2, 1), prevLogIndex: 3, prevLogTerm: 2, entries }
   expect(server.appendEntries(args)?.success).toBe(true)
-  expect(afterCrash(storage).log, 'the acknowledged entries on disk').toEqual(entries)
+  expect(afterCrash(storage).log, 'the acknowledged entries on disk').toMatchObject(
+    entries,
+  )
 })
 
 test.each<
@@ -280,7 +282,7 @@ test('a storage failure at the end of a received snapshot leaves the old log', (
   vi.spyOn(mock.results[0]?.value, 'end').mockImplementation(failDisk)
   expect(() => server.installSnapshot(chunk(9, { offset: 2 }))).toThrow(StorageError)
   expect(server.report().role).toBe('Dead')
-  expect(afterCrash(storage).log).toEqual(entriesOf(1, 1, 1, 1))
+  expect(afterCrash(storage).log).toMatchObject(entriesOf(1, 1, 1, 1))
 })
 
 function failDisk(): never {

@@ -46,7 +46,7 @@ test('a follower persists entries before it acknowledges them', () => {
   const { server, storage } = startServer(5)
   server.appendEntries({ ...heartbeat(1, 1), entries: entriesOf(1, 1, 1) })
   server.appendEntries({ ...heartbeat(2, 2), entries: entriesOf(1, 2) })
-  expect(afterCrash(storage).log).toEqual(entriesOf(1, 2))
+  expect(afterCrash(storage).log).toMatchObject(entriesOf(1, 2))
 })
 
 test('a leader sends entries before it syncs them (10.2.1)', () => {
@@ -61,7 +61,8 @@ test('a leader sends entries before it syncs them (10.2.1)', () => {
   server.submit('x')
   server.submit('y')
   clock.advance(0)
-  expect(sentBeforeSync[0]).toBe(2)
+  expect(sentBatches().length).toBeGreaterThanOrEqual(2)
+  expect(sentBeforeSync[0], 'batches sent before the first sync').toBe(2)
   referenceOnly(() => expect(sentBeforeSync).toHaveLength(1))
   expect(afterCrash(storage).log).toHaveLength(last + 2)
 })
@@ -138,7 +139,7 @@ test('a follower saves each entry once, despite late messages', () => {
     server.appendEntries({ ...heartbeat(1, 1), entries: log.slice(0, length) })
   }
   // Saving an entry again would delete the acknowledged entries after it.
-  expect(saveEntries.mock.calls.flatMap(([, entries]) => entries)).toEqual(log)
+  expect(saveEntries.mock.calls.flatMap(([, entries]) => entries)).toMatchObject(log)
 })
 
 test('a stopped server persists nothing more', () => {

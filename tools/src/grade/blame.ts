@@ -107,7 +107,7 @@ export async function hintFor(
     if (!other) return directHint
     const { hint, name } = other
     // The other test may be about another bug, so a known requirement comes first.
-    return !isVague && directHint.isForRequirement
+    return !isVague && directHint.isForRequirement && !hint.isGeneral
       ? { ...directHint, note: `This code also fails “${name}”: ${hint.description}.` }
       : { ...hint, note: `The advice comes from “${name}”, which this code fails too.` }
   })

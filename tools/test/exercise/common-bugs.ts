@@ -1,4 +1,4 @@
-/** Common bugs in parts 1 and 2, and the chapter sections that explain them. */
+/** Common bugs in parts 1 to 3, and the chapter sections that explain them. */
 
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -140,6 +140,63 @@ const HANDWRITTEN_BUGS = [
     ...(['part2', ['Replication state', 'Sending entries']] as const),
     quote('part2', 'const nextIndex = this.lastLogIndex() + 1'),
     'const nextIndex = this.lastLogIndex()',
+  ),
+  bugFromEdit(
+    'a leader waits for each reply',
+    ...(['part2', ['Heartbeats']] as const),
+    quote(
+      'part2',
+      'peer.appendEntries(args, (reply) => this.onAppendReply(peer, args, reply))',
+    ),
+    `if (peer.isBusy) return
+    peer.isBusy = true
+    peer.appendEntries(args, (reply) => {
+      peer.isBusy = false
+      this.onAppendReply(peer, args, reply)
+    })`,
+    /even if its last request is still unanswered/,
+  ),
+  bugFromEdit(
+    'a heartbeat commits nothing',
+    ...(['part2', ['Accepting entries']] as const),
+    quote('part2', 'this.commitUpTo(Math.min('),
+    'if (args.entries.length > 0) $&',
+    /a heartbeat must advance the commit index/,
+  ),
+  bugFromEdit(
+    'a rejection deletes one entry too many',
+    ...(['part2', ['Accepting entries']] as const),
+    quote('part2', 'if (!this.holds(args.prevLogIndex, args.prevLogTerm)) {'),
+    '$&\nif (this.termAt(args.prevLogIndex) > 0) this.log.length = args.prevLogIndex - 2',
+    /a rejection deletes too much/,
+  ),
+  bugFromEdit(
+    'equal entries are rewritten',
+    ...(['part2', ['Accepting entries']] as const),
+    quote('part2', 'firstIndex + skip, entries.slice(skip)'),
+    'firstIndex, entries',
+    /don't rewrite an entry/,
+  ),
+  bugFromEdit(
+    'a no-op entry comes too early',
+    ...(['part2', ['Committing entries from earlier terms']] as const),
+    quote('part2', 'this.leaderId = this.id'),
+    "$&\nthis.submit('no-op')",
+    /don't append a no-op entry/,
+  ),
+  bugFromEdit(
+    'the log starts with a sentinel',
+    ...(['part3', ['The replicated log']] as const),
+    quote('part3', 'this.log = log'),
+    "this.log = [{ command: '', term: 0 }, ...log]",
+    /no sentinel entry/,
+  ),
+  bugFromEdit(
+    'a leader syncs before it sends',
+    ...(['part3', ['Group commit']] as const),
+    quote('part3', "this.traceEntries('appends {range}', firstIndex)"),
+    '$&\nthis.sync(this.lastLogIndex())',
+    /must send its new entries before it syncs them/,
   ),
 ]
 

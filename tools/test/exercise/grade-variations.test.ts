@@ -14,7 +14,7 @@ import { readVariation, variationNames } from './variations.ts'
 const SEEDS = process.env.EXERCISE_ALL
   ? { seeds: 1_000, scenarioSeeds: 10 }
   : { seeds: 20, scenarioSeeds: 1 }
-const SAMPLE_VARIATION = 'check-quorum-early'
+const SAMPLE_VARIATIONS = ['check-quorum-early', 'indexes-in-messages']
 
 function gradeCopy(part: string, folder: string): Promise<Grade> {
   const outDir = join(folder, 'out')
@@ -22,7 +22,7 @@ function gradeCopy(part: string, folder: string): Promise<Grade> {
 }
 
 for (const name of variationNames()) {
-  const options = { ...SLOW, ...exhaustiveUnless(name === SAMPLE_VARIATION) }
+  const options = { ...SLOW, ...exhaustiveUnless(SAMPLE_VARIATIONS.includes(name)) }
   test(`${name} gets a full score`, options, async () => {
     const { part, files } = readVariation(name)
     const folder = copySolution(part)

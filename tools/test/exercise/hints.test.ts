@@ -161,6 +161,21 @@ test('the methods that share an added field with the suspect are listed', () => 
   ])
 })
 
+test('a suspect that reads a field added to a reply also names the RPC’s handler', () => {
+  const folder = copySolution('part2')
+  const location = { root: ROOT, part: 'part2', exercise: 'part2', folder }
+  const related = (method: string) =>
+    findHint(location, [`src/raft.ts#ConsensusModule.${method}`], {
+      name: '',
+      error: undefined,
+    })?.related
+  expect(related('onAppendReply')).toEqual([])
+  const field = quote('part2/src/messages.ts', 'readonly success: boolean')
+  replaceInFile(folder, 'src/messages.ts', field, '$&\nreadonly nextIndex?: number')
+  expect(related('onAppendReply')).toEqual(['appendEntries'])
+  expect(related('becomeLeader')).toEqual([])
+})
+
 test('an earlier part’s known bug does not explain a later part’s test', {
   tags: 'slow',
 }, () => {
