@@ -62,14 +62,16 @@ function kindOf(timeline: Timeline, row: number): string {
 
 /** One series of each kind. Healthy exchanges, and then losses, only if that is all. */
 function mostTelling(timeline: Timeline, series: readonly number[][]): number[][] {
-  const dullness = ([row = 0]: readonly number[]) => {
+  const dullness = (rows: readonly number[]) => {
+    const [row = 0] = rows
     if (isLost(timeline, row)) return 2
     const reply = replyTo(timeline, row)
     if (timeline.has(reply, FLAG.granted)) return 1
     const isFollowed =
       timeline.role[reply] === ROLE.Follower &&
       timeline.term[reply] === timeline.term[row]
-    return timeline.has(row, FLAG.heartbeat) && isFollowed ? 1 : 0
+    // The first heartbeats of a healthy series may have changed something.
+    return isFollowed && rows.some((each) => timeline.has(each, FLAG.heartbeat)) ? 1 : 0
   }
   const least = Math.min(...series.map(dullness))
   const byKind = new Map<string, number[]>()
