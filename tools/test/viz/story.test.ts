@@ -171,6 +171,26 @@ test('failed pre-votes are told within one term, and with their last time', asyn
   ])
 })
 
+test('a server is called partitioned only for the pre-votes before the heal', async () => {
+  const preVotes = [0, 1].flatMap(() => [
+    at(0, 'Follower', 0, 'timer'),
+    at(0, 'Follower', 0, 'send', rpc('1', 'PreVote', 'request', {})),
+  ])
+  const partition = {
+    event: 'fault',
+    fault: { kind: 'partition', groups: [[0], [1, 2]] },
+  }
+  const heal = { event: 'fault', fault: { kind: 'heal' } }
+  const { timeline } = await pageOf(
+    logOf(START, partition, ...preVotes, heal, ...preVotes),
+  )
+  const texts = storyOf(timeline).map(({ text }) => text)
+  expect(texts.filter((text) => text.includes('pre-votes'))).toEqual([
+    'Server 0, partitioned, asked for pre-votes 2 times, but stayed in term 0',
+    'Server 0 asked for pre-votes 2 times, but stayed in term 0',
+  ])
+})
+
 test('a group of operations spans them all, but none that the teardown cuts off', async () => {
   const operation = (key: string, more = {}) =>
     ['invoke', 'return'].map((event) => ({

@@ -123,7 +123,7 @@ export function stepDowns(timeline: Timeline): number[] {
 export interface Streak {
   readonly lane: number
   readonly rows: [number, ...number[]]
-  /** The fault that kept it on its own at the start. */
+  /** The fault that kept it on its own at each of them. */
   readonly fault: 'disconnect' | 'partition' | undefined
 }
 
@@ -167,9 +167,12 @@ export function repeatedPreVotes(timeline: Timeline): Streak[] {
         event === EVENT.timer &&
         timeline.methodName(rows[i + 1] ?? NONE) === 'PreVote'
       ) {
-        streak?.rows.push(row)
-        streak ??= startStreak(timeline, lane, row)
-        if (streak !== streaks.at(-1)) streaks.push(streak)
+        const next = startStreak(timeline, lane, row)
+        if (streak && streak.fault === next.fault) streak.rows.push(row)
+        else {
+          streak = next
+          streaks.push(next)
+        }
       }
       // The last pre-vote won, or it brought news of a later term.
       if (timeline.changesTerm(row)) streak?.rows.pop()
