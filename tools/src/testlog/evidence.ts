@@ -71,4 +71,6 @@ export interface FailureFields {
   readonly evidence?: readonly Citation[] | undefined
   /** The URL of the page that draws the client history. */
   readonly history?: string | undefined
+  /** What differs in a failed comparison, since its message may leave that out. */
+  readonly diff?: string | undefined
 }

@@ -5,6 +5,8 @@ import type { FailureFields } from './evidence.ts'
 
 type StartFields = Pick<TestLogLine, 'part' | 'network' | 'servers' | 'replay'>
 
+type EndFields = FailureFields & { readonly isSkipped?: boolean }
+
 /** Logs the first line of a run. A model checker's counterexample has no seed. */
 export function logTestStart(
   logger: Logger,
@@ -27,12 +29,12 @@ export function logTestEnd(
   logger: Logger,
   ms: number,
   error: unknown,
-  { invariant, evidence, history }: FailureFields = {},
+  { invariant, evidence, history, diff, isSkipped }: EndFields = {},
 ): void {
   const durationMs = Math.round(ms * 1000) / 1000
   if (error === null) {
-    const fields = { event: 'test-end', status: 'pass', durationMs }
-    logger.info(fields, `passes after ${durationMs} ms`)
+    const fields = { event: 'test-end', status: isSkipped ? 'skip' : 'pass', durationMs }
+    logger.info(fields, `${isSkipped ? 'is skipped' : 'passes'} after ${durationMs} ms`)
     return
   }
   const { message, stack } = toErrorFields(error)
@@ -40,7 +42,7 @@ export function logTestEnd(
     event: 'test-end',
     status: 'fail',
     durationMs,
-    error: { message, stack, invariant, history },
+    error: { message, stack, invariant, history, diff },
     ...(evidence?.length && { evidence }),
   }
   logger.info(fields, `fails: ${message}`)

@@ -145,11 +145,15 @@ function intercept(
 ): void {
   const method: unknown = Reflect.get(target, name)
   if (typeof method !== 'function') return
-  const apply = (original: Method, self: unknown, args: Parameters<Method>) =>
-    around(
-      (...own) => original.apply(self, own.slice(0, args.length) as typeof own),
+  const prototype = Object.hasOwn(target, name) ? null : Object.getPrototypeOf(target)
+  const apply = (original: Method, self: unknown, args: Parameters<Method>) => {
+    // The test may spy on the prototype later.
+    const current: Method = prototype?.[name] ?? original
+    return around(
+      (...own) => current.apply(self, own.slice(0, args.length) as typeof own),
       ...args,
     )
+  }
   Reflect.set(target, name, new Proxy(method as Method, { apply }))
 }
 

@@ -79,6 +79,13 @@ test.each([1400, 390])(
   },
 )
 
+test('the banner of a failed comparison says what differs, as text', async () => {
+  const error = { message: 'expected { …(5) } to match', diff: 'got role: <b>Leader' }
+  const log = logOf(START, LEADER, { ...fail(error.message), error })
+  const page = await open(await writeTimelinePage('diff', log))
+  expect(await textOf(page.locator('.banner .failure'))).toContain(error.diff)
+})
+
 test('an older log gets one banner, and no guess at the events', async () => {
   const second = { ...LEADER, server: 1 }
   const check = {
