@@ -38,6 +38,7 @@ type SiteKey = string
 /** The loops that were stopped in this thread. */
 const knownLoops = new Set<SiteKey>()
 let abortCount = 0
+let isCounting = true
 
 /** Tracks one run of one loop. */
 class LoopGuard {
@@ -109,6 +110,17 @@ export function installGuard(): void {
   })
 }
 
+/** Runs code on the side, whose timers and RPCs are no part of any chain in the test. */
+export function withoutCounting<T>(run: () => T): T {
+  const wasCounting = isCounting
+  isCounting = false
+  try {
+    return run()
+  } finally {
+    isCounting = wasCounting
+  }
+}
+
 /** Call this before each test. */
 export function resetBurst(startMs = 0): void {
   testState ??= { burstStartMs: 0, counts: new Map(), longLoop: null, error: null }
@@ -143,7 +155,7 @@ export function countAborts(): number {
 
 /** Counts a timer or an RPC. @returns the call's first argument, which it wraps. */
 function countEvent<T>(site: SiteKey, kind: 'timers' | 'RPCs', argument: T): T {
-  if (!testState) return argument
+  if (!testState || !isCounting) return argument
   if (kind === 'RPCs') noteRpc()
   const count = (testState.counts.get(site) ?? 0) + 1
   testState.counts.set(site, count)

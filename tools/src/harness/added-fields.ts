@@ -5,6 +5,7 @@
  */
 import { Console } from 'node:console'
 import { Writable } from 'node:stream'
+import { withoutCounting } from '../diagnose/guard.ts'
 import type { Clock } from '../simulator/clock.ts'
 import type { Entry } from '../simulator/view.ts'
 import { isExercise } from './reference-only.ts'
@@ -152,7 +153,7 @@ export class AddedFields {
     globalThis.console = SILENT_CONSOLE
     try {
       const { server } = this.createServer({ id, clock: STOPPED_CLOCK })
-      const added = question(server).map((answer) =>
+      const added = withoutCounting(() => question(server)).map((answer) =>
         Object.entries(answer ?? {}).filter(([name]) => !this.ours.includes(name)),
       )
       const isNone = added.every((fields) => fields.length === 0)
