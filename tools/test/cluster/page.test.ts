@@ -211,9 +211,11 @@ pageTest(
 
     expect(await seriousAccessibilityProblems(page)).toEqual([])
     expect(errors).toEqual([])
-    await page.close()
     command.kill('SIGINT')
     expect((await command).exitCode).toBe(0)
+    await page.getByText('Lost the connection').waitFor(LONG_WAIT)
+    expect(await page.locator('#desk').innerText()).not.toMatch(/leader|available|Live/i)
+    await page.close()
     expect(ready.servers).toHaveLength(3)
   },
 )
