@@ -10,6 +10,8 @@ interface Line {
 
 /** A test log's time, server, role and term, or their headings, or blanks as wide. */
 const EVENT_COLUMNS = /^(?= *(?:\d+\.\d{3}|…|time) {2}| {37}).{35} {2}(?=\S)/
+/** A test's statement has no role or term, so its text starts further left. */
+const STATEMENT_COLUMNS = /^ *\d+\.\d{3} {2}TEST +line \S+ +(?=\S)/
 /** A label, or all but the last column of a table. */
 const OTHER_COLUMNS = /^.*\S {2,}(?=\S)/
 
@@ -58,7 +60,7 @@ function renderDiffLine(html: string, text: string): Line {
 
 /** As in a terminal, a long line continues under its last column. site.css does that. */
 function renderOutput(text: string): string {
-  const event = EVENT_COLUMNS.exec(text)?.[0]
+  const event = (EVENT_COLUMNS.exec(text) ?? STATEMENT_COLUMNS.exec(text))?.[0]
   const columns = event ?? OTHER_COLUMNS.exec(text)?.[0] ?? ''
   const rest = keepWordsWhole(escapeCode(text.slice(columns.length)))
   const kind = event ? ' event' : columns ? ' row' : ''
