@@ -7,6 +7,7 @@ import { mostSignificantEvent } from '../src/sim/significance.ts'
 import { StateMachines } from '../src/sim/state-machines.ts'
 import { serverLabels } from '../src/view/format.ts'
 import {
+  labelLines,
   lane,
   nodeScale,
   partOfLane,
@@ -194,6 +195,32 @@ test.each([3, 4, 5, 6, 7, 8, 9])(
       expect(Math.min(...distances), `to ${id}`).toBeGreaterThan(
         TIMER_RADIUS * nodeScale(size),
       )
+    }
+  },
+)
+
+test.each([3, 4, 5, 6, 7])(
+  'no link or message crosses a label of %i servers',
+  (size) => {
+    const ids = [...Array(size).keys()]
+    const ends = [...ids, 100]
+    const points = ends
+      .flatMap((from) =>
+        ends.filter((to) => to !== from).map((to) => lane(from, to, size)),
+      )
+      .flatMap((path) =>
+        Array.from({ length: 51 }, (_, i) => partOfLane(path, i / 50)[2]),
+      )
+    for (const id of ids) {
+      const server = position(id, size)
+      const [baseline] = labelLines(id, size, 1)
+      // The box of "disconnected", with a margin for a heartbeat's disc.
+      const crossings = points.filter(
+        ({ x, y }) =>
+          Math.abs(x - server.x - baseline.x) < 46 + 6 &&
+          Math.abs(y - server.y - baseline.y + 4) < 8 + 6,
+      )
+      expect(crossings, `server ${id}`).toEqual([])
     }
   },
 )

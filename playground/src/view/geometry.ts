@@ -9,11 +9,11 @@ export interface Point {
 export type Lane = readonly [start: Point, control: Point, end: Point]
 
 export const WIDTH = 460
-export const HEIGHT = 440
+export const HEIGHT = 464
 export const TIMER_RADIUS = 50
-const CENTER = { x: WIDTH / 2, y: 210 }
-const RING_RADIUS = { x: 170, y: 152 }
-const TOP_LEFT = { x: 32, y: 20 }
+const CENTER = { x: WIDTH / 2, y: 238 }
+const RING_RADIUS = { x: 170, y: 150 }
+const TOP_LEFT = { x: 32, y: 34 }
 const CLIENT_RADIUS = 28
 /** More servers than this are drawn smaller, to leave room for their labels. */
 const MAX_FULL_SIZE_NODES = 7
@@ -21,6 +21,9 @@ const MAX_FULL_SIZE_NODES = 7
 const MAX_NODES_IN_SIGHT = 3
 /** Messages keep to the right of their link, so that opposite ones do not overlap. */
 const LANE_OFFSET = 10
+/** How far the outermost labels move sideways, clear of the links to their neighbors. */
+const LABEL_SHIFT = 20
+const LABEL_LINE_HEIGHT = 17
 
 export function nodeScale(servers: number): number {
   return Math.min(1, MAX_FULL_SIZE_NODES / servers)
@@ -42,12 +45,27 @@ export function position(id: number, servers: number): Point {
   }
 }
 
-/** A client's message curves if it might otherwise pass through another server. */
+/**
+ * The baselines of a label's lines, relative to its server. A label goes outside the
+ * ring, where there are no links.
+ */
+export function labelLines(id: number, servers: number, lines: number): Point[] {
+  const { x, y } = position(id, servers)
+  const isAbove = Math.round(y) < CENTER.y
+  const top = isAbove
+    ? -TIMER_RADIUS - 12 - (lines - 1) * LABEL_LINE_HEIGHT
+    : TIMER_RADIUS + 20
+  return Array.from({ length: lines }, (_, i) => ({
+    x: Math.round((LABEL_SHIFT * (x - CENTER.x)) / RING_RADIUS.x),
+    y: top + i * LABEL_LINE_HEIGHT,
+  }))
+}
+
+/** A client's message curves if it might otherwise pass through a server or a label. */
 export function lane(from: number, to: number, servers: number): Lane {
   const [a, b] = [position(from, servers), position(to, servers)]
   const [low, high] = [Math.min(from, to), Math.max(from, to)]
-  const isCurved =
-    high >= servers && servers > MAX_NODES_IN_SIGHT && low > 0 && low < servers - 1
+  const isCurved = high >= servers && servers > MAX_NODES_IN_SIGHT && low > 0
   const radius = (id: number) => (id < servers ? TIMER_RADIUS : CLIENT_RADIUS)
   const offset = isCurved ? 0 : LANE_OFFSET
   const start = toward(a, isCurved ? CENTER : b, radius(from), offset)
