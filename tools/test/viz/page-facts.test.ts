@@ -49,7 +49,7 @@ test('a hash is replaced by a member name only if it identifies that member', ()
   expect(ids.toIds('voted for east')).toBe(`voted for ${a}`)
 })
 
-test('Figure 3 explains a violated invariant, but not a Go assertion', async () => {
+test('Figure 3 explains its own invariants, but not ours or a Go assertion', async () => {
   const sourceOfRule = async (log: string) => {
     const { timeline, raw } = await pageOf(log)
     const row = timeline.openingRow
@@ -61,6 +61,8 @@ test('Figure 3 explains a violated invariant, but not a Go assertion', async () 
   expect(await sourceOfRule(go)).toBeUndefined()
   const violation = { event: 'check', invariant: 'Election Safety', msg: 'two leaders' }
   expect(await sourceOfRule(logOf(violation))).toBe('Figure 3')
+  const ours = { ...violation, invariant: 'Availability' }
+  expect(await sourceOfRule(logOf(ours))).toBeUndefined()
 })
 
 test.each([

@@ -3,7 +3,6 @@
  */
 
 import type { Role, Rpc, State } from '../../testlog/event.ts'
-import { defineInvariant } from '../../testlog/invariants.ts'
 import {
   getPaperRule,
   type PaperRule,
@@ -153,7 +152,7 @@ function quorumBehind(timeline: Timeline, row: number): Quorum | null {
 function ruleAt(
   timeline: Timeline,
   row: number,
-  { args, index, invariant, ...fields }: RawEventFields,
+  { args, index, ...fields }: RawEventFields,
 ): RuleName | null {
   const role = roleName(timeline.role[row] ?? 0)
   const was = roleName(stateBefore(timeline, row).role)
@@ -171,8 +170,6 @@ function ruleAt(
   // Part 1 has no log.
   const { commitIndex } = timeline.stateAt(timeline.lane[row] ?? 0, row)
   const name = ruleNameForEvent(event, commitIndex !== undefined)
-  // A test's assertion or a check of a user's machine says nothing about Raft's guarantees.
-  if (name === 'broken' && !defineInvariant(invariant ?? '')) return null
   return name === 'world' && !faultStarts(timeline).has(row) ? null : name
 }
 
