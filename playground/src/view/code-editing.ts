@@ -46,10 +46,9 @@ export class CodeEditing {
     this.element.append(this.editor.element, this.consentDialog)
   }
 
-  /** @param text the changed raft.ts to continue from; null for the original. */
+  /** @param text the changed raft.ts that is running; null for the original. */
   edit(part: number, text: string | null): void {
-    const original = originalSource(part)
-    this.editor.open(part, raftFilePath(part), original, text ?? original)
+    this.editor.open(part, raftFilePath(part), originalSource(part), text)
   }
 
   /**
