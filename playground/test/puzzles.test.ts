@@ -87,6 +87,19 @@ test('progress is saved, and corrupt progress is ignored', () => {
   saveProgress(null, progress)
 })
 
+test('a tab that is out of date erases no progress', () => {
+  const storage = storageWith(null)
+  const solved = { state: 'solved', hints: 0, tries: 3 }
+  saveProgress(storage, { current: 7, attempts: { 7: solved, 8: solved } })
+  const givenUp = { state: 'given up', hints: 1, tries: 0 }
+  const merged = saveProgress(storage, {
+    current: 9,
+    attempts: { 8: givenUp, 9: givenUp },
+  })
+  expect(merged.attempts).toEqual({ 7: solved, 8: { ...solved, hints: 1 }, 9: givenUp })
+  expect(readProgress(storage)).toEqual(merged)
+})
+
 test('solved puzzles never repeat, and skipped ones come last', () => {
   const open = NEW_ATTEMPT
   const solved = { ...NEW_ATTEMPT, state: 'solved' } as const
