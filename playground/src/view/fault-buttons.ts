@@ -23,7 +23,8 @@ export class FaultButtons {
     return [this.leaderButton, this.healButton]
   }
 
-  render(simulation: Run): void {
+  /** @param cluster says whose leader is meant if there are two clusters. */
+  render(simulation: Run, cluster = ''): void {
     const { leader: server, part } = simulation
     // Without a disk, a restart violates an invariant.
     const fault = part.lab.storage ? 'crash' : 'disconnect'
@@ -31,7 +32,7 @@ export class FaultButtons {
       server !== null && (fault === 'crash' || simulation.condition(server).isConnected)
     this.leaderFault = isPossible ? { do: fault, server } : null
     this.leaderButton.disabled = !isPossible
-    setText(this.leaderButton, `${capitalize(fault)} the leader`)
+    setText(this.leaderButton, `${capitalize(fault)} the leader${cluster}`)
     this.repairs = healingActions(simulation)
     this.healButton.disabled = this.repairs.length === 0
     setText(this.healButton, describeRepairs(this.repairs))

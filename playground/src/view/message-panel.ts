@@ -2,7 +2,7 @@ import { describeCommand } from 'tools/testlog/command'
 import { informativeArgs } from 'tools/testlog/rpc'
 import { button, h } from 'tools/viz/page/dom'
 import type { UntimedAction } from '../sim/action.ts'
-import type { Playback } from '../sim/playback.ts'
+import type { Run } from '../sim/simulation.ts'
 import { findInFlight, type MessageId, type MessageInFlight } from '../sim/traffic.ts'
 import { describeMessage, formatTime } from './format.ts'
 import { setText } from './svg.ts'
@@ -64,16 +64,15 @@ export class MessagePanel {
     if (!element.matches(':focus-within')) element.focus({ preventScroll: true })
   }
 
-  render({ subject, simulation }: Playback): void {
+  /** @param cluster follows the title if there are two clusters. */
+  render({ inFlight, now }: Run, cluster: string): void {
     const id = this.selected
-    // With two clusters, a message may be in flight in only one of them.
-    const isInSubject = id && !subject.isOver && findInFlight(subject.inFlight, id)
-    const { inFlight, now } = isInSubject ? subject : simulation
     const message = (id && findInFlight(inFlight, id)) ?? null
     this.selected = message?.id ?? null
     if (message) {
       const live = inFlight.filter(({ lostAt }) => lostAt === null)
       this.next = live[(live.indexOf(message) + 1) % live.length]?.id ?? null
+      setText(this.title, describeMessage(message) + cluster)
       setText(this.arrival, `arrives in ${formatTime(message.arrivesAt - now)}`)
     }
     if (message !== this.message) this.show(message)
@@ -84,7 +83,6 @@ export class MessagePanel {
     if (!message && this.element.matches(':focus-within')) this.onFocusLost()
     this.element.hidden = message === null
     if (!message) return
-    setText(this.title, describeMessage(message))
     this.fieldList.replaceChildren(
       ...Object.entries(informativeArgs(message.rpc)).map(([name, value]) =>
         h('div', {}, h('dt', {}, name), h('dd', {}, formatField(name, value))),

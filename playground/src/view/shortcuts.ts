@@ -1,7 +1,6 @@
 import type { UntimedAction } from '../sim/action.ts'
-import type { Playback } from '../sim/playback.ts'
 import type { Run } from '../sim/simulation.ts'
-import { type ControlActions, togglePlay } from './controls.ts'
+import { type ControlActions, isPlaybackKey, PLAYBACK_KEYS } from './controls.ts'
 import { isSupported, type ShortcutKey } from './keys.ts'
 
 export interface ShortcutActions extends ControlActions {
@@ -21,15 +20,14 @@ export class Shortcuts {
     this.actions = actions
   }
 
-  press(key: ShortcutKey, { simulation }: Playback): void {
+  press(key: ShortcutKey, simulation: Run): void {
     if (!shortcutWorks(key, simulation)) return
     const { change, act, command } = this.actions
-    const handlers: Readonly<Record<ShortcutKey, () => void>> = {
-      space: () => change(togglePlay),
-      '→': () => change((playback) => playback.step()),
-      '←': () => change((playback) => playback.back()),
-      '+': () => change((playback) => playback.faster()),
-      '−': () => change((playback) => playback.slower()),
+    if (isPlaybackKey(key)) {
+      change(PLAYBACK_KEYS[key])
+      return
+    }
+    const handlers: Readonly<Record<typeof key, () => void>> = {
       C: command,
       R: () => {
         const server = simulation.leader as number
