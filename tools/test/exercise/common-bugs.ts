@@ -186,7 +186,7 @@ const HANDWRITTEN_BUGS = [
   ),
   bugFromEdit(
     'the log starts with a sentinel',
-    ...(['part3', ['The replicated log']] as const),
+    ...(['part3', ['State and messages']] as const),
     quote('part3', 'this.log = log'),
     "this.log = [{ command: '', term: 0 }, ...log]",
     /no sentinel entry/,
