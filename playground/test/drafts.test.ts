@@ -1,16 +1,16 @@
 import { expect, test } from 'vitest'
 import { Drafts } from '../src/own/drafts.ts'
 
-function fakeStorage() {
-  const items = new Map()
+function fakeStorage(): Storage {
+  const items = new Map<string, string>()
   return {
-    getItem: (key) => items.get(key) ?? null,
-    setItem: (key, value) => items.set(key, value),
-    removeItem: (key) => items.delete(key),
-  }
+    getItem: (key: string) => items.get(key) ?? null,
+    setItem: (key: string, value: string) => items.set(key, value),
+    removeItem: (key: string) => items.delete(key),
+  } as unknown as Storage
 }
 
-const draft = (text) => ({ text, running: null })
+const draft = (text: string) => ({ text, running: null })
 
 test('a tab reloads its own draft, and a new tab gets the latest', () => {
   const [first, second, browser] = [fakeStorage(), fakeStorage(), fakeStorage()]
@@ -29,7 +29,7 @@ test('without storage, a draft lasts as long as the page, and save says so', () 
     setItem: () => {
       throw new Error('quota exceeded')
     },
-  }
+  } as unknown as Storage
   const drafts = new Drafts(null, full)
   expect(drafts.read(1)).toBeNull()
   expect(drafts.save(1, draft('a'))).toBe(false)

@@ -89,9 +89,9 @@ test('progress is saved, and corrupt progress is ignored', () => {
 
 test('a tab that is out of date erases no progress', () => {
   const storage = storageWith(null)
-  const solved = { state: 'solved', hints: 0, tries: 3 }
+  const solved = { state: 'solved', hints: 0, tries: 3 } as const
   saveProgress(storage, { current: 7, attempts: { 7: solved, 8: solved } })
-  const givenUp = { state: 'given up', hints: 1, tries: 0 }
+  const givenUp = { state: 'given up', hints: 1, tries: 0 } as const
   const merged = saveProgress(storage, {
     current: 9,
     attempts: { 8: givenUp, 9: givenUp },

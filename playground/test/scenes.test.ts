@@ -213,7 +213,7 @@ test.each([3, 4, 5, 6, 7])(
       )
     for (const id of ids) {
       const server = position(id, size)
-      const [baseline] = labelLines(id, size, 1)
+      const [baseline = { x: 0, y: 0 }] = labelLines(id, size, 1)
       // The box of "disconnected", with a margin for a heartbeat's disc.
       const crossings = points.filter(
         ({ x, y }) =>
