@@ -4,6 +4,7 @@ import type { UntimedAction } from '../src/sim/action.ts'
 import { fromHash, toHash } from '../src/sim/link.ts'
 import { loadedPart } from '../src/sim/part.ts'
 import { PlaygroundSimulation } from '../src/sim/simulation.ts'
+import { describeEvent } from '../src/view/format.ts'
 import './parts.ts'
 
 function newSimulation(part = 7): PlaygroundSimulation {
@@ -84,4 +85,18 @@ test('a link can refer to an added server, but not to a nonexistent one', () => 
     hashWith('100,add;200,lead,3;300,remove,3'),
   )
   expect(() => fromHash(hashWith('100,add;200,lead,4'))).toThrow('must be from 0 to 3')
+})
+
+test('an applied configuration isn’t called a no-op', async () => {
+  const simulation = await clusterWithLeader()
+  await actAndWait(simulation, { do: 'add' }, 2000)
+  await actAndWait(simulation, { do: 'lead', server: 1 }, 1000)
+  const applied = simulation.events.filter(
+    ({ event, server }) => event === 'apply' && server === 0,
+  )
+  expect(applied.map(describeEvent)).toEqual([
+    'Server 0 applies entry 1: members 0, 1, 2',
+    'Server 0 applies entry 2: members 0, 1, 2, 3',
+    'Server 0 applies entry 3: no-op',
+  ])
 })
