@@ -1,4 +1,5 @@
 import { writeUrl } from 'tools/viz/page/url-writer'
+import type { Action } from '../sim/action.ts'
 import type { CurrentRun } from './current-run.ts'
 
 /** Keeps the URL in sync with the run, so that it can be reopened or shared. */
@@ -6,8 +7,8 @@ export class AddressBar {
   private readonly run: CurrentRun
   private readonly listeners = new AbortController()
   private writtenHash: string | null = null
-  /** Whether the URL holds actions that the user would have to redo by hand. */
-  private hasActions = false
+  /** The actions in that URL, which the user would have to redo by hand. */
+  private writtenActions: readonly Action[] = []
 
   constructor(run: CurrentRun) {
     this.run = run
@@ -31,12 +32,15 @@ export class AddressBar {
     return location.hash === this.writtenHash
   }
 
-  /** @param isNewRun lets Back return to the run that this one replaces. */
+  /** If the URL is about to lose any actions, the browser's Back will return to them. */
   update(isNewRun = false): void {
     const { hash, lecture, playback } = this.run
-    const isJump = isNewRun && this.hasActions && this.isOurs
+    const actions = lecture ? [] : [...playback.recording.actions]
+    const isJump =
+      this.isOurs &&
+      this.writtenActions.some((action, i) => isNewRun || action !== actions[i])
     this.writtenHash = `#${hash}`
-    this.hasActions = !lecture && playback.recording.actions.length > 0
+    this.writtenActions = actions
     writeUrl(this.writtenHash, isJump)
   }
 

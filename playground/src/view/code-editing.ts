@@ -71,7 +71,7 @@ export class CodeEditing {
         h(
           'p',
           {},
-          `Someone has modified ${change.file}. None of it has run yet. If you allow it, it will run ` +
+          `It changes ${change.file}, and runs only if you allow it. It will run ` +
             'in a sandbox in your browser, with no access to this page or the network.',
         ),
         renderDiff(change.difference, 'Your change'),
