@@ -30,7 +30,7 @@ interface Marker {
 
 /** A moving message is hard to hit, so its target is larger than its shape. */
 const TARGET_RADIUS = 17
-/** A lost message is drawn clear of the servers and labels at both ends of its link. */
+/** A lost message is drawn clear of the servers at both ends of its link. */
 const LOST_FRACTIONS = [0.35, 0.65] as const
 
 export class MessageLayer {

@@ -141,20 +141,20 @@ export class AddedFields {
     return added
   }
 
-  /** @returns the added fields of each answer; an empty list if none has any. */
+  /** @returns the added fields of each reply or entry; an empty list if none has any. */
   private ask(
     kind: string,
     id: number,
     logLength: number,
-    question: (server: Server) => readonly (object | null)[],
+    collect: (server: Server) => readonly (object | null)[],
   ): object[] {
     if (logLength > (this.foundNone.get(kind) ? LONG_LOG : MAX_LOG)) return []
     const { console } = globalThis
     globalThis.console = SILENT_CONSOLE
     try {
       const { server } = this.createServer({ id, clock: STOPPED_CLOCK })
-      const added = withoutCounting(() => question(server)).map((answer) =>
-        Object.entries(answer ?? {}).filter(([name]) => !this.ours.includes(name)),
+      const added = withoutCounting(() => collect(server)).map((value) =>
+        Object.entries(value ?? {}).filter(([name]) => !this.ours.includes(name)),
       )
       const isNone = added.every((fields) => fields.length === 0)
       this.foundNone.set(kind, isNone)
