@@ -485,6 +485,36 @@ test('replies to heartbeats alone do not count as learner progress (4.2.1)', () 
   expect(server.report().role).toBe('Leader')
 })
 
+test.each([
+  [12_000, 'batch', 'answers heartbeats', Number.POSITIVE_INFINITY],
+  [12_000, 'chunk', 'answers heartbeats', Number.POSITIVE_INFINITY],
+  [7_000, 'batch', 'falls silent after 4 s', 4_000],
+  [3_000, 'batch', 'falls silent at once', 0],
+])('a learner gets %i ms for a long %s if it %s', (limitMs, kind, _, silentAt) => {
+  const long = 'x'.repeat(500_000)
+  const stateMachine = { ...noOpStateMachine, snapshot: () => [long].values() }
+  const leader = leaderOf([0, 1, 2], { storage: new MemoryStorage(), stateMachine })
+  const { server, appends, chunks, advance: pass } = leader
+  for (let i = 0; i < (kind === 'chunk' ? 10 : 1); i += 1) server.submit(long)
+  pass(HEARTBEAT_MS, 1, 2)
+  if (kind === 'chunk') server.takeSnapshot()
+  pass(4 * HEARTBEAT_MS, 1, 2)
+  const outcomes = requestChange(leader, { add: member(3) })
+  for (let ms = 0; ms < limitMs - HEARTBEAT_MS; ms += HEARTBEAT_MS) {
+    pass(HEARTBEAT_MS, 1, 2)
+    for (const { args, reply } of takeRequestsTo(appends, [3])) {
+      if (ms === 0) reply({ term: 1, success: false, conflictTerm: 0, conflictIndex: 1 })
+      // Only heartbeats get through.
+      else if (ms < silentAt && args.prevLogIndex + args.entries.length === 0)
+        reply({ term: 1, success: true })
+    }
+  }
+  expect(chunks.length > 0).toBe(kind === 'chunk')
+  expect(outcomes).toEqual([])
+  pass(2 * HEARTBEAT_MS, 1, 2)
+  expect(outcomes).toMatchObject([{ outcome: 'not done' }])
+})
+
 test('receiving snapshot chunks counts as learner progress (4.2.1)', () => {
   const storage = new MemoryStorage()
   const chunk = 'x'.repeat(1_000)

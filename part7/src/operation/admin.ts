@@ -96,9 +96,8 @@ export class Admin {
       if (!this.options.signal.aborted) throw error
       // The deadline usually cuts off a healthy leader that is waiting for the server.
       const isUnknown = error instanceof UnknownOutcome
-      const reason =
-        this.rejection?.reason ??
-        (isUnknown ? 'check that it is running there' : this.lastReason)
+      const advice = 'if it is running there, it may still be catching up; try again'
+      const reason = this.rejection?.reason ?? (isUnknown ? advice : this.lastReason)
       if (reason === '') throw error
       const text = `timed out adding server ${id} at ${address}: ${reason}`
       throw isUnknown ? new UnknownOutcome(text) : new NotDone(text)
