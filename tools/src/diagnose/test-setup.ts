@@ -13,6 +13,7 @@ import { noteClock, staleTimerReport } from './stale-timers.ts'
 declare module 'vitest' {
   interface TaskMeta {
     staleTimer?: string | null
+    hasTimedOut?: boolean
   }
 }
 
@@ -39,8 +40,10 @@ export function guardTests(): void {
     resetBurst()
     noteClock(null)
   })
-  afterEach(({ task }) => {
+  afterEach(({ task, signal }) => {
     task.meta.staleTimer = staleTimerReport()
+    // Canceling the run aborts the signal too, but then the test doesn't count as failed.
+    task.meta.hasTimedOut = signal.aborted
     const error = runawayInTests()
     // The code under test may have caught it, or turned it into another failure.
     const isReported = task.result?.errors?.some(({ name }) => name === error?.name)
