@@ -42,6 +42,7 @@ describe('a directory', () => {
   test.each([
     [{}, 'contains no logs'],
     [{ 'a.txt': 'hello' }, 'a.txt contains no test log events'],
+    [{ 'a.log': '2025/03/01 10:00:00.310 Node 2 became leader\n' }, "no server's term"],
   ])('without logs is an error', async (files, message) => {
     await expect(analyzeLogs({}, { inputs: [directoryOf(files)] })).rejects.toThrow(
       message,
