@@ -79,6 +79,8 @@ const MAX_CONNECTIONS = 256
  * under load, as the JIT compiles hot functions.
  */
 const WARM_UP = { connections: 64, seconds: 15 }
+/** etcd keeps old versions, and large values can fill its default 2 GiB in the warm-up. */
+const ETCD_QUOTA_BYTES = 8 * 2 ** 30
 
 export const run = benchmark({
   help: `
@@ -157,7 +159,7 @@ async function measureOnce(
   try {
     for (const part of parts) clusters.push(await startPart(part))
     if (options.etcd && etcdVersion()) {
-      const etcd = await startEtcd()
+      const etcd = await startEtcd(['--quota-backend-bytes', `${ETCD_QUOTA_BYTES}`])
       clusters.push(options.gateway ? etcd : overGrpc(etcd))
     }
     for (const cluster of clusters) {
@@ -291,10 +293,11 @@ function formatResults(rows: readonly Row[], { etcd, gateway }: Options): string
 
 /**
  * The median of the per-round ratios to another row, since the machine's speed drifts
- * between rounds. Empty for the baseline itself and for etcd.
+ * between rounds. Empty for the baseline itself, for etcd, and if any request failed.
  */
 function formatRatio(row: Row, baseline: Row | undefined): string {
   if (!baseline || baseline === row || row.cluster === 'etcd') return ''
+  if (row.failures + baseline.failures > 0) return ''
   const ratios = row.rounds.map((perSecond, i) => perSecond / (baseline.rounds[i] ?? 0))
   return median(ratios).toFixed(baseline.cluster === 'etcd' ? 2 : 3)
 }
