@@ -82,18 +82,6 @@ export class IdentityCheck {
     }
   }
 
-  /**
-   * A peer may send only its committed cluster ID, and record no first starts.
-   * An empty server takes itself for a started member, unless it has asked to join.
-   */
-  legacyHeader(cluster: string | null): RequestHeader {
-    const isCommitted = cluster !== null
-    const isListed = this.consensus.configurations.isMember(this.id)
-    const isNew = this.isEmpty && this.identity.awaited
-    const hasData = this.identity.isStarted || (isListed && !isNew)
-    return { cluster, isCommitted, expectsData: isCommitted && hasData }
-  }
-
   /** @returns why the request must be rejected, or null if Raft may handle it. */
   objectionTo(from: number, sender: RequestHeader, args: object): string | null {
     const { id, identity } = this

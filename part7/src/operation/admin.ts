@@ -27,7 +27,7 @@ export interface AdminOptions {
   readonly onRetry?: (reason: string) => void
 }
 
-/** The fields of `GET /status` that other servers use. Earlier releases lack the last two. */
+/** The fields of `GET /status` that other servers use. */
 export interface PeerStatus {
   readonly id: number
   readonly cluster: string | null
@@ -35,8 +35,8 @@ export interface PeerStatus {
   readonly log: { readonly last: number }
   readonly members: readonly Member[]
   readonly removed: readonly number[]
-  readonly unstarted?: readonly number[]
-  readonly raft?: string
+  readonly unstarted: readonly number[]
+  readonly raft: string
 }
 
 /** Unlike `/members`, this never names a cluster ID that could still be overwritten. */

@@ -115,7 +115,7 @@ function findMismatch(
   if (found.id !== id) return `is server ${found.id}, not server ${id}`
   if (found.cluster !== null && cluster !== null && found.cluster !== cluster)
     return `belongs to cluster ${found.cluster}; move its directory aside, and use --join`
-  const port = portOf(found.raft ?? raft)
+  const port = portOf(found.raft)
   return port === portOf(raft) ? null : `has the Raft port ${port}`
 }
 

@@ -7,7 +7,7 @@ import { loadSync } from '@grpc/proto-loader'
 import fc from 'fast-check'
 import { seeded } from 'tools/harness'
 import { realClock, silentLogger } from 'tools/simulator'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import type { Configuration, Member } from '../../src/messages.ts'
 import type { LogEntry } from '../../src/raft.ts'
 import { validateRpcRequest } from '../../src/refusals.ts'
@@ -48,7 +48,7 @@ class FuzzTarget {
     stateMachine: this.service,
     timing: { electionTimeout: [2 * TIMEOUT_MS, 2 * TIMEOUT_MS] },
   })
-  private readonly pending = new Map<string, () => void>()
+  private readonly pending = new Map<string, (refusal?: string) => void>()
   private stream: MessageStream | null = null
   private client: grpc.Client | null = null
   private sentCount = 0
@@ -63,8 +63,8 @@ class FuzzTarget {
     const duplex = client.Open?.(metadata)
     duplex.on('error', () => {})
     this.client = client
-    this.stream = new MessageStream(duplex, realClock, ({ id }) =>
-      this.pending.get(id)?.(),
+    this.stream = new MessageStream(duplex, realClock, ({ id, refusal }) =>
+      this.pending.get(id)?.(refusal),
     )
     await this.request('AppendEntries', {
       ...HEARTBEAT,
@@ -76,13 +76,13 @@ class FuzzTarget {
   send(method: string, args: object): string {
     this.sentCount += 1
     const id = `1-${this.sentCount}`
-    const bytes = methods[method]?.requestSerialize(args) as Buffer
+    const bytes = methods[method]?.requestSerialize({ header: {}, ...args }) as Buffer
     this.stream?.send({ id, method, bytes })
     return id
   }
 
-  /** Sends a message and waits for any reply. */
-  request(method: string, args: object): Promise<void> {
+  /** Sends a message and waits for any reply. @returns why it was rejected. */
+  request(method: string, args: object): Promise<string | undefined> {
     const id = this.send(method, args)
     return new Promise((resolve) => this.pending.set(id, resolve))
   }
@@ -209,6 +209,15 @@ async function fuzzServer(runs: number): Promise<void> {
   expect(termsAdopted).toBeGreaterThan(runs / 2)
   expect(logsCompared).toBeGreaterThan(runs / 2)
 }
+
+test('a request without a header is rejected, and changes nothing', async () => {
+  const target = new FuzzTarget()
+  onTestFinished(() => target.close())
+  await target.open()
+  const args = { ...HEARTBEAT, term: 5, header: undefined }
+  expect(await target.request('AppendEntries', args)).toContain('it has no header')
+  expect(target.server.consensus.currentTerm).toBe(HEARTBEAT.term)
+})
 
 test('requests that no correct leader could send are rejected with a reason', () => {
   const entry = { term: 1, command: 'x' }

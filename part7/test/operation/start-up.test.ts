@@ -22,12 +22,13 @@ const LEADER: Peer = {
   ...{
     id: 0,
     address: 'a:1',
+    raft: 'a:2',
     listedId: 0,
     cluster: 'ours',
     leader: 0,
     log: { last: 9 },
   },
-  ...{ members: [memberAt(0)], removed: [], listsOurAddress: false },
+  ...{ members: [memberAt(0)], removed: [], unstarted: [], listsOurAddress: false },
 }
 const LISTS_US = { members: [memberAt(0), memberAt(2)], listsOurAddress: true }
 const EMPTY = { cluster: null, leader: null, log: { last: 0 } }
