@@ -17,21 +17,8 @@ export function atLine<T>(file: string, line: number, read: () => T): T {
     return read()
   } catch (error) {
     const at = error instanceof EarlierLineError ? error.line : line
-    throw withLocation(error, `${file}:${at}`)
+    throw new HistoryError(`${file}:${at}: ${describeError(error as Error)}`)
   }
-}
-
-/** Like `atLine`, with any text after the file name. */
-export function inFile<T>(file: string, location: string, read: () => T): T {
-  try {
-    return read()
-  } catch (error) {
-    throw withLocation(error, `${file}${location}`)
-  }
-}
-
-function withLocation(error: unknown, location: string): HistoryError {
-  return new HistoryError(`${location}: ${describeError(error as Error)}`)
 }
 
 function describeError(error: Error): string {

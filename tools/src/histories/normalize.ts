@@ -84,13 +84,13 @@ export function normalize(
 }
 
 /** A nemesis injects faults. Under another name, its info events give it away. */
-export function isNemesis({ fields: { process, type, f } }: RawEvent): boolean {
+function isNemesis({ fields: { process, type, f } }: RawEvent): boolean {
   if (typeof process !== 'string' || /^\d+$/.test(process)) return false
   return /^:?nemesis$/.test(process) || (type === 'info' && !ALL_OPERATIONS.includes(f))
 }
 
 /** Old logs also put errors such as `:timed-out` in place of the value. */
-export function assertsMismatch({ fields, format }: RawEvent): boolean {
+function assertsMismatch({ fields, format }: RawEvent): boolean {
   if (format !== 'old log' || fields.type !== 'fail' || fields.f !== 'cas') return false
   return fields.error === undefined && (fields.value === null || isPair(fields.value))
 }

@@ -20,7 +20,7 @@ import {
 import { multiKeyModel } from './model.ts'
 import type { Verdict } from './search.ts'
 
-export type Outcome = 'done' | 'not done' | 'unknown' | 'stale'
+type Outcome = 'done' | 'not done' | 'unknown' | 'stale'
 
 export interface OperationBar {
   /** Position in `lanes`. */

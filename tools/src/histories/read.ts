@@ -25,8 +25,6 @@ export interface ReadOptions {
   readonly deadline?: number
 }
 
-export { HISTORY_LIMITS }
-
 /** Large values can fill the heap even within the limits. */
 const MAX_HEAP_FRACTION = 0.7
 

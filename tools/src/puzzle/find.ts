@@ -19,27 +19,20 @@ const MAX_SHRINK_EVENTS = 1_000_000
 
 /**
  * Finds the first failing run, starting at `firstSeed`, and shrinks it.
- * @param partName the part's name, to record in the case.
- * @param lease whether lease reads are enabled.
- * @param mayMixTimeouts whether servers may have different election timeouts.
  * @param invariant the one that the run must violate, if it matters.
- * @param mayHoldRequests whether requests may be held back across a reelection.
  * @returns null if every seed tried passes.
  */
-export async function findFailingRun(
+export async function findRunOfBug(
   part: Part,
-  partName: string,
+  { part: partName, lease, mixedTimeouts, heldRequests = false }: GalleryBug,
   firstSeed: number,
-  lease: boolean,
-  mayMixTimeouts = false,
   invariant?: string,
-  mayHoldRequests = false,
 ): Promise<FailingCase | null> {
   const options = {
     ...generatorOptionsFor(part, { duration: DURATION_S, lease }),
     ...STABLE_SEEDS,
-    mayMixTimeouts,
-    mayHoldRequests,
+    mayMixTimeouts: mixedTimeouts,
+    mayHoldRequests: heldRequests,
   }
   for (let seed = firstSeed; seed < firstSeed + MAX_SEEDS; seed += 1) {
     const tried = seed - firstSeed
@@ -58,22 +51,4 @@ export async function findFailingRun(
     }
   }
   return null
-}
-
-/** Like `findFailingRun`, with the kinds of schedules that a gallery bug needs. */
-export function findRunOfBug(
-  part: Part,
-  { part: name, lease, mixedTimeouts, heldRequests }: GalleryBug,
-  firstSeed: number,
-  invariant?: string,
-): Promise<FailingCase | null> {
-  return findFailingRun(
-    part,
-    name,
-    firstSeed,
-    lease,
-    mixedTimeouts,
-    invariant,
-    heldRequests,
-  )
 }

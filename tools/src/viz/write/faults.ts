@@ -3,8 +3,6 @@ import type { Fault } from '../shared/event.ts'
 import { isSelfLink, kindEndedBy } from '../shared/fault-kinds.ts'
 import type { FaultSpan } from '../shared/page-format.ts'
 
-export { kindEndedBy }
-
 /** What a fault affects: a server ID, or the whole network. */
 type FaultTarget = number | 'network'
 

@@ -14,7 +14,7 @@ export interface JsonOptions extends FormatOptions {
  * Picks the first Raft group in the sample, or one that is in `chosen`: the servers' logs
  * may begin with different groups, and must agree on one.
  */
-export function chooseGroup(
+function chooseGroup(
   sample: readonly Fields[],
   options: FormatOptions,
   chosen: Set<string>,

@@ -81,7 +81,7 @@ export class ProseReader {
 }
 
 /** @param server the writer, if it is known. */
-export function guessEvent(msg: string, server?: string): DraftRecord {
+function guessEvent(msg: string, server?: string): DraftRecord {
   const head = headOf(msg)
   const values = { msg: head.replace(LEADING_TAGS, '') }
   const [, arrow, peer] = ARROW_PATTERN.exec(values.msg) ?? []
