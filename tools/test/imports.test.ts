@@ -107,6 +107,17 @@ test('a type-only cycle and an import in messages.ts are reported', async () => 
   ])
 })
 
+test('a part imports only four specifiers from the tools', async () => {
+  const files = {
+    'raft.ts': "import 'tools/simulator'\nimport 'tools/simulator/clock'\n",
+    'a.ts': "await import('../../tools/src/b.ts')\nexport const b = 'tools/bin/b.js'\n",
+  }
+  expect((await partProblems(files)).map((each) => each.split(':')[0])).toEqual([
+    'part4/src/a.ts → ../../tools/src/b.ts',
+    'part4/src/raft.ts → tools/simulator/clock',
+  ])
+})
+
 test('only listed files may import from src/operation', async () => {
   const files = {
     'main.ts': "await import('./operation/serve.ts')\n",

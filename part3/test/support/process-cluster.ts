@@ -2,17 +2,15 @@
 import { type ChildProcess, fork, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
-import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
+import { START_SCRIPT } from 'tools/testing'
 import type { AppliedEntry, Report } from '../../src/raft.ts'
 import type { IpcRequest, IpcResponse, ProcessMethods, ReadyMessage } from './process.ts'
 
 const SERVER_SCRIPT = fileURLToPath(new URL('process.ts', import.meta.url))
-/** Bundles the program into one file, which more than halves its startup time. */
-const START_SCRIPT = createRequire(import.meta.url).resolve('tools/bin/start')
 
 /** How often and for how long `eventually` polls. */
 const POLL_INTERVAL_MS = 5

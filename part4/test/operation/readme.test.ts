@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { fileURLToPath } from 'node:url'
-import { freePorts } from 'tools/processes/ports'
+import { freePorts } from 'tools/testing'
 import { expect, onTestFinished, test } from 'vitest'
 
 const README = fileURLToPath(new URL('../../README.md', import.meta.url))

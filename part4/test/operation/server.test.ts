@@ -2,9 +2,8 @@
 /** The Server on real sockets. RAFT_NETWORK=grpc runs the scenarios on them too. */
 import { connect as connectSocket, createServer } from 'node:net'
 import { pino } from 'pino'
-import { Link } from 'tools/bench/link'
-import { freeAddress, waitUntilReleased } from 'tools/processes/ports'
 import { realClock, silentLogger } from 'tools/simulator'
+import { freeAddress, Link, waitUntilReleased } from 'tools/testing'
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
 import type { Peer } from '../../src/messages.ts'
 import { type Carry, Server, type ServerOptions } from '../../src/server.ts'

@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { freePorts } from 'tools/processes/ports'
+import { freePorts } from 'tools/testing'
 import { expect, onTestFinished, test } from 'vitest'
 
 const RAFT_SH = join(import.meta.dirname, '../../../raft.sh')

@@ -6,7 +6,7 @@ import {
   type DirectoryStep,
   type OpenDirectory,
   runDirectoryScenario,
-} from 'tools/explore/directory-scenario'
+} from 'tools/testing'
 import { beforeAll, expect, onTestFinished, test, vi } from 'vitest'
 import { EMPTY_CONFIGURATION } from '../../src/configuration.ts'
 import type { LogEntry } from '../../src/raft.ts'

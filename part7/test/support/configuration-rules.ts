@@ -1,7 +1,11 @@
 /** Invariants and coverage goals for membership changes. */
 
-import type { Entry, Invariant, ServerView } from 'tools/simulator'
-import { coverageGoal } from 'tools/simulator/coverage'
+import {
+  coverageGoal,
+  type Entry,
+  type Invariant,
+  type ServerView,
+} from 'tools/simulator'
 import type { Configuration } from '../../src/messages.ts'
 import type { LogEntry } from '../../src/raft.ts'
 

@@ -6,8 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
-import { freePorts } from 'tools/processes/ports'
-import { runHere } from 'tools/test/run-here'
+import { freePorts, runHere, START_SCRIPT } from 'tools/testing'
 import { request } from 'undici'
 import { formatMember, type Member } from '../../src/operation/members.ts'
 
@@ -46,7 +45,7 @@ export interface ExitResult {
 }
 
 /** The same arguments that raft.sh uses. */
-const NODE_ARGS = ['--max-semi-space-size=64', 'tools/bin/start.js', MAIN]
+const NODE_ARGS = ['--max-semi-space-size=64', START_SCRIPT, MAIN]
 
 /** One run of this part's CLI, as a child process. */
 export class CliProcess {

@@ -1,13 +1,12 @@
 /** Runs a workload against server processes, and checks that it's linearizable. */
 import { writeFileSync } from 'node:fs'
-import { checkLinearizability } from 'tools/histories/check'
-import { readHistory } from 'tools/histories/read'
 import {
   ClientHistory,
   InvariantViolation,
   type Random,
   randomStreams,
 } from 'tools/simulator'
+import { checkLinearizability, readHistory } from 'tools/testing'
 import { request } from 'undici'
 import { onTestFinished } from 'vitest'
 import { KeyValueClient, UnknownOutcome } from '../../src/client.ts'

@@ -1,5 +1,7 @@
 import { join } from 'node:path'
 import { execa } from 'execa'
+import { globSync } from 'tinyglobby'
+import { readText } from '../cli/read-text.ts'
 import { ROOT } from '../cli/root.ts'
 
 /** The part of dependency-cruiser's output that is used here. */
@@ -26,13 +28,33 @@ export function checkToolImports(root: string): Promise<ImportReport> {
   return cruise(root, '.dependency-cruiser.js', ['tools/src', 'scripts', 'playground'])
 }
 
-/** Checks the imports within each part against tools/.dependency-cruiser.parts.js. */
-export function checkPartImports(
+/** Exercises and puzzles are copies of a part, so they depend on whatever it imports. */
+const FOR_PARTS = ['harness', 'part-config', 'simulator', 'testing'].map(
+  (name) => `tools/${name}`,
+)
+const TOOLS_IMPORT = /(?<=\b(?:from|import)\s*\(?')(?:\.\.\/)*tools\b[^']*/g
+
+/** Checks the parts against tools/.dependency-cruiser.parts.js and `FOR_PARTS`. */
+export async function checkPartImports(
   root: string,
   parts: readonly string[],
 ): Promise<ImportReport> {
   const folders = parts.map((part) => `${part}/src`)
-  return cruise(root, '.dependency-cruiser.parts.js', folders)
+  const { modules, problems } = await cruise(
+    root,
+    '.dependency-cruiser.parts.js',
+    folders,
+  )
+  const patterns = parts.map((part) => `${part}/{*,src/**/*,test/**/*}.ts`)
+  const unlisted = globSync(patterns, { cwd: root }).flatMap((file) =>
+    (readText(join(root, file)).match(TOOLS_IMPORT) ?? [])
+      .filter((specifier) => !FOR_PARTS.includes(specifier))
+      .map(
+        (specifier) =>
+          `${file} → ${specifier}: a part may import ${FOR_PARTS.join(', ')}`,
+      ),
+  )
+  return { modules, problems: [...problems, ...unlisted] }
 }
 
 async function cruise(
