@@ -8,7 +8,7 @@ const NEEDS_WSL = [
   /^tools\/src\/viz\/screenshots\.ts/,
   /^scripts\/(testing\/fuzz\.ts|docs\/cli-reference\.ts)/,
   /^scripts\/testing\/check\.ts($|.* consistency)/,
-  // A class may hand in exercises from releases that don't run on Windows.
+  // A student's own `fs` calls may work only on Unix.
   /^tools\/src\/grade\/.* --class\b/,
   // The slow tests. `npm test` sets a variable before `run`.
   /^node_modules\/vitest\/vitest\.mjs run/,

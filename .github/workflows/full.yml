@@ -18,8 +18,6 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-          # The grader is tested against the solutions of earlier releases.
-          fetch-depth: 0
       # Git rejects a checkout that belongs to another user.
       - run: chown -R root:root . "$HOME"
       - run: bash .ci/run --full

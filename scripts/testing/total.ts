@@ -6,7 +6,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { printLine } from '../../tools/src/cli/print.ts'
-import { LACKS_HISTORY } from '../../tools/test/history.ts'
 import type { FileResult } from './reporter.ts'
 
 const SLOWEST_FILE_COUNT = 20
@@ -43,9 +42,7 @@ const passed = tests.filter(({ state }) => state === 'passed')
 const failed = tests.filter(({ state }) => state === 'failed')
 const ran = new Set([...passed, ...failed].map(({ name }) => name))
 const expected = tests.filter(
-  ({ tags }) =>
-    (flag === '--full' || !tags.includes('exhaustive')) &&
-    !(LACKS_HISTORY && tags.includes('history')),
+  ({ tags }) => flag === '--full' || !tags.includes('exhaustive'),
 )
 const skipped = [...new Set(expected.map(({ name }) => name))].filter((n) => !ran.has(n))
 for (const name of skipped) printLine(`Skipped: ${name}`)

@@ -43,11 +43,10 @@ export async function findEscapes(
   )
 }
 
-/** It does from part 3 on. An old exercise declares its Clock in raft.ts. */
+/** It does from part 3 on. */
 function clockHasNow(folder: string): boolean {
-  return ['src/messages.ts', RAFT_FILE].some((file) =>
-    /interface Clock \{[^}]*\bnow\(/.test(readLines(join(folder, file)).join('\n')),
-  )
+  const text = readLines(join(folder, 'src/messages.ts')).join('\n')
+  return /interface Clock \{[^}]*\bnow\(/.test(text)
 }
 
 /** The text of the server's modules and of the simulated ones that they import, by file. */

@@ -7,10 +7,10 @@
  */
 import { colorize, fitToTerminal, printLine, printVerbatim } from '../cli/print.ts'
 import { shortName } from '../exercise/plan.ts'
-import { RELEASES } from '../exercise/released-versions.ts'
 import { sortByRelevance } from '../exercise/test-order.ts'
 import { commitBeforeEdits, lastTutorialCommit, sharedCommit } from '../parts/edited.ts'
 import { basePartName } from '../parts/find.ts'
+import { RELEASES } from '../parts/releases.ts'
 import { type Edits, findEdits } from './edits.ts'
 import { type Baseline, type Fix, findFixes } from './find-fix.ts'
 import { CancelledError, isRunaway, type PartTests, type TestFailure } from './tests.ts'

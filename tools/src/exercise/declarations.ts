@@ -75,6 +75,10 @@ export function memberName(name: string): string {
   return name.slice(name.lastIndexOf('.') + 1)
 }
 
+export function isUnnamed({ name, fingerprint }: Declaration): boolean {
+  return memberName(name) === fingerprint
+}
+
 /** The full names of the members that a declaration uses as `this.name`. */
 export function membersUsedBy({
   name,

@@ -6,12 +6,18 @@ import { parseDeclarations } from './declarations.ts'
 /** Whether a module no longer exports a name. */
 export type IsGone = (specifier: string, name: string) => boolean
 
+interface ImportFilters {
+  readonly isGone?: IsGone | undefined
+  /** Whether to add an import that nothing uses. */
+  readonly isWanted?: (name: string) => boolean
+}
+
 /** Adds the imports of `studentText` that `text` uses and doesn't have. */
 export function withOwnImports(
   text: string,
   studentText: string,
   file: string,
-  isGone: IsGone = () => false,
+  { isGone = () => false, isWanted = () => false }: ImportFilters = {},
 ): string {
   const existing = importsOf(text, file)
   const { members } = parseDeclarations(text, file)
@@ -22,9 +28,11 @@ export function withOwnImports(
   const used = namesUsedIn(text, file)
   const addedImports = importsOf(studentText, file).flatMap((node) => {
     const { specifiers, source, importKind } = node
+    const isPresent = existing.some((other) => other.source.value === source.value)
+    if (specifiers.length === 0 && isPresent) return []
     const needed = specifiers.filter(
       (each) =>
-        used.has(each.local.name) &&
+        (used.has(each.local.name) || isWanted(each.local.name)) &&
         !declared.has(each.local.name) &&
         !(
           'imported' in each &&
@@ -96,7 +104,7 @@ export function importedNames(text: string, file: string): string[] {
   )
 }
 
-function importsOf(text: string, file: string): ImportDeclaration[] {
+export function importsOf(text: string, file: string): ImportDeclaration[] {
   const { body } = parseSync(file, text).program
   return body.filter((statement) => statement.type === 'ImportDeclaration')
 }

@@ -122,7 +122,7 @@ function privateDestructuring(
 }
 
 /** Edits with the same start count once. */
-function withEdits(text: string, edits: readonly Edit[]): string {
+export function withEdits(text: string, edits: readonly Edit[]): string {
   return [...new Map(edits.map((edit) => [edit.start, edit])).values()]
     .sort((a, b) => b.start - a.start)
     .reduce(

@@ -1,4 +1,4 @@
-/** The grader runs our tests. An exercise has copies, which may be edited or old. */
+/** The grader runs our tests. An exercise has copies, which may be edited. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { relativePath, slashed } from '../cli/platform.ts'

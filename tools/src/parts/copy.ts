@@ -1,22 +1,32 @@
 /** Fixes up imports for copies of a part, such as exercises and puzzles. */
-import { readFileSync, realpathSync, writeFileSync } from 'node:fs'
-import { dirname, join, posix, sep } from 'node:path'
+import { existsSync, readFileSync, realpathSync, writeFileSync } from 'node:fs'
+import { basename, dirname, join, posix, sep } from 'node:path'
 import { relativePath } from '../cli/platform.ts'
 import { findSource, listFilesRecursively } from './files.ts'
 import { filesInSrc, resolveImport, specifierFor } from './imports.ts'
 
 /** Adjusts the tests' relative imports of the repository for the copy's deeper path. */
 export function fixTestImports(root: string, folder: string): void {
-  for (const testPath of listFilesRecursively(join(folder, 'test')).map(
-    (path) => `test/${path}`,
-  )) {
-    const file = join(folder, testPath)
+  for (const path of listFilesRecursively(join(folder, 'test'))) {
+    const file = join(folder, 'test', path)
     const text = readFileSync(file, 'utf8')
-    const oldPrefix = '../'.repeat(testPath.split('/').length)
-    const toRoot = relativePath(realpathSync(dirname(file)), realpathSync(root))
-    const updated = text.replaceAll(`'${oldPrefix}`, `'${toRoot}/`)
+    const updated = withPathsToRoot(text, `test/${path}`, pathToRoot(root, folder))
     if (updated !== text) writeFileSync(file, updated)
   }
+}
+
+/** `fixTestImports` for one of a part's files. @param toRoot from the copy. */
+export function withPathsToRoot(text: string, file: string, toRoot: string): string {
+  if (!file.startsWith('test/')) return text
+  const toFolder = '../'.repeat(file.split('/').length - 1)
+  return text.replaceAll(`'${toFolder}../`, `'${toFolder}${toRoot}/`)
+}
+
+/** The way from a copy to the repository. The copy need not exist yet. */
+export function pathToRoot(root: string, folder: string): string {
+  const real = (path: string): string =>
+    existsSync(path) ? realpathSync(path) : join(real(dirname(path)), basename(path))
+  return relativePath(real(folder), realpathSync(root))
 }
 
 /**
@@ -42,19 +52,10 @@ export function sourceInCopy(
   return join(copyDir, findSource(copyDir, file) ?? file)
 }
 
-/**
- * Rewrites the imports of a source file that is moving to another copy of the part,
- * whose `src` may have a different layout.
- *
- * `from` is the file's path in its own part, and `to` is its path in the copy.
- */
-export function rewriteImportsForCopy(
-  copyDir: string,
-  text: string,
-  { from, to }: { readonly from: string; readonly to: string },
-): string {
+/** Points a test's imports at the copy's sources, which the learner may have moved. */
+export function withImportsOfCopy(copyDir: string, text: string, file: string): string {
   return text.replaceAll(/'(\.{1,2}\/[^'\n]+\.ts)'/g, (quoted, path: string) => {
-    const source = findSource(copyDir, posix.join(posix.dirname(from), path))
-    return source === null ? quoted : `'${specifierFor(to, source)}'`
+    const source = findSource(copyDir, posix.join(posix.dirname(file), path))
+    return source === null ? quoted : `'${specifierFor(file, source)}'`
   })
 }

@@ -89,8 +89,11 @@ function listBugNames(folder: string): string[] {
  *
  * @throws UsageError if the diff no longer applies.
  */
-export function applyBug({ name, path, diff }: GalleryBug): string {
-  const text = patch(readFileSync(join(ROOT, path), 'utf8'), diff)
+export function applyBug(
+  { name, path, diff }: GalleryBug,
+  original = readFileSync(join(ROOT, path), 'utf8'),
+): string {
+  const text = patch(original, diff)
   if (text !== false) return text
   const advice =
     restoreAdvice(path, diff, MAX_READER_COMMITS) ??

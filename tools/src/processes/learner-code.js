@@ -2,9 +2,9 @@
  * Makes a server that runs a learner's code say where that code throws.
  *
  * A server turns some errors into plain messages, which suits a full disk, but hides the
- * line of a bug. Each exercise folder has its own copy of that code, from whichever release
- * created it, so we adapt the copy as it's compiled. This file is JavaScript because
- * `bin/start.js` loads it before anything is compiled.
+ * line of a bug. Each exercise folder has its own copy of that code, so we adapt the copy
+ * as it's compiled. This file is JavaScript because `bin/start.js` loads it before
+ * anything is compiled.
  */
 import { join, sep } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'

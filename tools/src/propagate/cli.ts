@@ -9,6 +9,7 @@ import { printError, printLine } from '../cli/print.ts'
 import { ROOT } from '../cli/root.ts'
 import { listParts, rejectLearnerCode, resolvePart } from '../parts/find.ts'
 import { readGallery } from '../parts/gallery-bugs.ts'
+import { currentFileList, FILE_LIST } from '../parts/released-part.ts'
 import { editsIn, propagate } from './propagate.ts'
 import { hasConflictMarkers, Workspace } from './workspace.ts'
 
@@ -50,6 +51,7 @@ function main(): number {
   const parts = listParts(ROOT)
   if (record) {
     writeFileSync(join(ROOT, FINGERPRINT_FILE), withDiffsRecorded(ROOT, parts))
+    writeFileSync(join(ROOT, FILE_LIST), currentFileList(ROOT))
     printLine(`Recorded the diffs between parts in ${FINGERPRINT_FILE}.`)
     return 0
   }
@@ -73,6 +75,7 @@ function main(): number {
     printError('Then run this command again.')
     return 1
   }
+  writeFileSync(join(ROOT, FILE_LIST), currentFileList(ROOT))
   const refreshed = [runScript('excerpts'), refreshStoredRuns(workspace, parts)]
   if (refreshed.includes(false)) return 1
   printLine('Next, run npm run check and npm test.')

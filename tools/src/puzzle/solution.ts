@@ -8,9 +8,11 @@ import { type Definition, findDefinitions } from '../source/definitions.ts'
 import { containsLine, type PuzzleSolution } from './judge.ts'
 
 /** @throws UsageError if the bug's diff no longer applies. */
-export function solutionForBug(bug: GalleryBug): PuzzleSolution {
-  const original = readFileSync(join(ROOT, bug.path), 'utf8')
-  return solutionFromDiff(original, applyBug(bug), bug.path)
+export function solutionForBug(
+  bug: GalleryBug,
+  original = readFileSync(join(ROOT, bug.path), 'utf8'),
+): PuzzleSolution {
+  return solutionFromDiff(original, applyBug(bug, original), bug.path)
 }
 
 /** Compares a file's original and buggy text to find the solution. */
