@@ -78,6 +78,7 @@ export const GUIDES: Group[] = [
       { text: 'CLI', link: '/cli' },
       { text: 'Benchmarks', link: '/measured' },
       { text: 'Compatibility', link: '/compatibility' },
+      { text: 'Changelog', link: '/source/CHANGELOG-md' },
     ],
   },
   {
