@@ -57,7 +57,7 @@ test(
     const TMPDIR = mkdtempSync(join(tmpdir(), 'raft-ending-'))
     onTestFinished(() => rmSync(TMPDIR, { recursive: true }))
     const env = { TMPDIR, CI: 'true' }
-    await execa(join(ROOT, 'dotest.sh'), ['part3', 'counts itself once'], { env })
+    await execa(join(ROOT, 'dotest.sh'), ['part3', 'counts itself only'], { env })
     // tsx keeps its shared compile cache there.
     expect(readdirSync(TMPDIR).filter((name) => !name.startsWith('tsx-'))).toEqual([])
   },

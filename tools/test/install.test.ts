@@ -351,8 +351,8 @@ test('every npm script installs what is missing first', () => {
   const unwrappedScripts = Object.entries<string>(scripts).filter(([, script]) => {
     return !/^node (--\S+ )*scripts\/run\.cjs /.test(script)
   })
-  // `lab` only prints its replacement, and `prepare` runs during an install.
-  expect(unwrappedScripts.map(([name]) => name).sort()).toEqual(['lab', 'prepare'])
+  // `prepare` runs during an install.
+  expect(unwrappedScripts.map(([name]) => name).sort()).toEqual(['prepare'])
 })
 
 test('pnpm is pinned to the same version everywhere', () => {

@@ -106,11 +106,11 @@ test.each(['part5', 'part6', 'part7'])(
 test.each(['part4', 'part5', 'part6', 'part7'])(
   '%s sends keep-alives on its log stream',
   async (part) => {
-    const { Feed } = await import(join(ROOT, part, 'src/operation/feed.ts'))
+    const { LogFeed } = await import(join(ROOT, part, 'src/operation/feed.ts'))
     vi.useFakeTimers()
     onTestFinished(() => void vi.useRealTimers())
     const unfollow = vi.fn()
-    const reader = new Feed(() => unfollow).open()
+    const reader = new LogFeed(() => unfollow).open()
     vi.advanceTimersByTime(60_000)
     let text = ''
     while (reader.readableLength > 0) text += reader.read()

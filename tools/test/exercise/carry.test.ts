@@ -271,11 +271,9 @@ test.each([
   expect(text).toContain('use the new parameter step')
 })
 
-test('a method that we gave is a stub if the next part assigns it, but not in an upgrade', () => {
+test('a method that we gave is a stub if the next part assigns it', () => {
   const exercise = withStub(baseSource)
   expect(carryOver(baseSource, baseSource, { exercise }).text).toBe(exercise)
-  const parts = { from: 'part2', to: 'part2' }
-  expect(carryOver(baseSource, baseSource, { exercise, parts }).text).toBe(baseSource)
 })
 
 test('a reworded log message needs no update', () => {

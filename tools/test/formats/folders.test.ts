@@ -142,7 +142,9 @@ test('earlier parts reject a directory that part 7 has just created', {
 test.each(Object.keys(COMPATIBLE_PARTS))(
   '%s fsyncs the parents of a new data directory',
   async (part) => {
-    const { makeFolder } = await import(join(ROOT, part, 'src/operation/folder.ts'))
+    const { createDataDirectory } = await import(
+      join(ROOT, part, 'src/operation/folder.ts')
+    )
     const { openSync, fsyncSync } = fs
     const pathsByFd = new Map()
     const synced = new Set()
@@ -157,7 +159,7 @@ test.each(Object.keys(COMPATIBLE_PARTS))(
     syncBuiltinESMExports()
     const parent = mkdtempSync(join(tempRoot, 'above-'))
     try {
-      makeFolder(join(parent, 'data/0'))
+      createDataDirectory(join(parent, 'data/0'))
     } finally {
       Object.assign(fs, { openSync, fsyncSync })
       syncBuiltinESMExports()
@@ -165,6 +167,6 @@ test.each(Object.keys(COMPATIBLE_PARTS))(
     expect(synced).toEqual(new Set([parent, join(parent, 'data')]))
     expect(listFolder(join(parent, 'data'))).toEqual(['0'])
     // An impossible path fails immediately.
-    expect(() => makeFolder('/dev/null/data')).toThrow(/ENOTDIR/)
+    expect(() => createDataDirectory('/dev/null/data')).toThrow(/ENOTDIR/)
   },
 )

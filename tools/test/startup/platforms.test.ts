@@ -131,7 +131,7 @@ describe('with neither feature', { timeout: TIMEOUT_MS }, () => {
   const code = failDirectorySync('EPERM') + NO_LOCK_ADDON
 
   test('a simulated test passes and gets its timeline', async () => {
-    const args = ['part3', 'every instant of a follower', '--no-open']
+    const args = ['part3', 'a follower loses nothing', '--no-open']
     const result = await run(['./dotest.sh', ...args], preloadEnv(code))
     expect(result).toMatchObject({
       exitCode: 0,

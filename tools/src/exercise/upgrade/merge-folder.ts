@@ -12,12 +12,7 @@ import {
 } from '../../parts/imports.ts'
 import { findSyntaxError } from '../../source/definitions.ts'
 import { leafDeclarations, parseDeclarations } from '../declarations.ts'
-import {
-  fingerprintsOfFile,
-  GIVEN_CODE,
-  parseRecord,
-  withFingerprintsOf,
-} from '../given-code.ts'
+import { GIVEN_CODE, parseRecord, withFingerprintsOf } from '../given-code.ts'
 import type { Original } from './archive.ts'
 import { importRepairer } from './imports.ts'
 import { editedLines, normalize } from './merge-lines.ts'
@@ -158,26 +153,35 @@ function withNewPaths(
 }
 
 /**
- * Finds code of ours that no release had, such as from a commit between two releases. The
- * record also has earlier parts' methods, and one of those can be a learner's bug here.
+ * A folder from between two releases differs from both. Its record shows which of those
+ * differences are ours: declarations that we gave in another form, or had not added yet.
  */
 function recordedDeclarations(
   { own, origins, assigned }: UpgradeInput,
   file: string,
 ): Set<string> {
   const [text = '', origin] = [own.get(file), origins.get(file)]
-  const base = origin?.original.solved.get(origin.file)
-  if (!/^src\/.*\.ts$/.test(file) || !own.has(GIVEN_CODE) || !base || base === text)
-    return new Set()
+  const base = origin?.original.solved.get(origin.file) ?? text
   const record = parseRecord(own.get(GIVEN_CODE) ?? '')
-  for (const released of fingerprintsOfFile(base, file)) record.delete(released)
-  return new Set(
-    leafDeclarations(parseDeclarations(text, file))
-      .filter(({ name, fingerprint }) => record.has(fingerprint) && !assigned.has(name))
-      // A field like `readonly id: number` proves nothing, since many types have it.
-      .filter(({ name, bodyStart }) => bodyStart !== null || !name.includes('.'))
-      .map(({ name }) => name),
+  if (!/^src\/.*\.ts$/.test(file) || record.size === 0 || base === text) return new Set()
+  const [theirs = [], ours = []] = [text, base].map((code) =>
+    leafDeclarations(parseDeclarations(code, file)),
   )
+  const notYetAdded = ours.filter(
+    ({ name, fingerprint }) =>
+      !record.has(fingerprint) && theirs.every((each) => each.name !== name),
+  )
+  const inAnotherForm = theirs
+    .filter(
+      ({ fingerprint }) =>
+        record.has(fingerprint) &&
+        ours.every((each) => each.fingerprint !== fingerprint),
+    )
+    // The record also has earlier parts' methods, and one of those can be a bug here.
+    .filter(({ name }) => !assigned.has(name))
+    // A field like `readonly id: number` proves nothing, since many types have it.
+    .filter(({ name, bodyStart }) => bodyStart !== null || !name.includes('.'))
+  return new Set([...notYetAdded, ...inAnotherForm].map(({ name }) => name))
 }
 
 interface FileContext {

@@ -12,7 +12,7 @@ import {
   parseDeclarations,
   printBlock,
 } from '../declarations.ts'
-import { importedNames, withOwnImports } from '../imports.ts'
+import { importedNames, importsOf, withOwnImports } from '../imports.ts'
 import { rename, withPrivateNames, withPublicMembers } from '../rename.ts'
 import { withOwnComments } from './comments.ts'
 import { mergeLines, normalize } from './merge-lines.ts'
@@ -30,7 +30,7 @@ export interface SourceRules {
   readonly file: string
   /** The methods that this exercise or an earlier one asks for, also by their helpers. */
   readonly assigned: ReadonlyMap<string, string>
-  /** The declarations that the folder's own record calls ours. */
+  /** The declarations that differ from `oldSolved` through no edit of the learner's. */
   readonly recorded: ReadonlySet<string>
   /** If both sides have changed the same lines, the other version loses. */
   readonly prefers: 'own' | 'ours'
@@ -73,7 +73,19 @@ export function mergeSource(texts: Versions<string>, rules: SourceRules): Merged
     file,
   )
   const text = withOwnComments(withImports, own, [ours.oldGiven, ours.oldSolved], file)
-  return { text, outdated: merger.outdated, lost: merger.lost, renamed: [...renamed] }
+  const known = [text, ours.oldSolved].flatMap((code) => importsIn(code, file))
+  const lost = [
+    ...merger.lost,
+    ...importsIn(own, file).filter((each) => !known.includes(each)),
+  ]
+  return { text, outdated: merger.outdated, lost, renamed: [...renamed] }
+}
+
+/** Like `the import of Peer from ./messages.ts`. */
+function importsIn(code: string, file: string): string[] {
+  return importsOf(code, file).flatMap(({ specifiers, source }) =>
+    specifiers.map(({ local }) => `the import of ${local.name} from ${source.value}`),
+  )
 }
 
 export function mapVersions<T, U>(all: Versions<T>, map: (each: T) => U): Versions<U> {
@@ -135,7 +147,10 @@ class Merger {
     )
     // What the learner has removed, or never got, comes only if our new code needs it.
     const absent = entries.filter(
-      (each) => !each.own && (each.oldSolved || !each.newGiven),
+      (each) =>
+        !each.own &&
+        (!each.newGiven ||
+          (each.oldSolved && !this.rules.recorded.has(each.oldSolved.name))),
     )
     const rest = entries.filter(
       (each) => !removed.includes(each) && !absent.includes(each),
@@ -179,6 +194,11 @@ class Merger {
       oldSolved !== own && oldSolved.lead !== newSolved.lead ? newSolved.lead : own.lead
     if (Object.values(all).every(({ block }) => block)) {
       const text = printBlock(this.merge(mapVersions(all, (d) => d.block as Block)))
+      const [head = '', oldHead] = [own, oldSolved].map((d) =>
+        normalize(d.block?.head ?? ''),
+      )
+      if (head !== oldHead && !normalize(text).startsWith(head))
+        this.lost.push(openingOf(own))
       return { ...(text === own.text ? own : newSolved), lead, text }
     }
     if (!isTheirs) {
