@@ -126,6 +126,10 @@ test('three commands at once upgrade a folder once, and keep their stdout clean'
   expect(contentsOf(join(dirname(folder), `${backup}`))).toEqual(before)
   expect(readText(join(folder, RAFT))).toContain('export const mine = 1')
   expect((await run()).stderr).toBe('')
+  writeFileSync(join(folder, 'package.json'), '{')
+  const { exitCode, stderr } = await run().catch((error) => error)
+  expect(exitCode).toBe(2)
+  expect(stderr).toMatch(/^error: .*not valid JSON.*Nothing was changed\.$/s)
 })
 
 test('a folder from a later release is left alone', () => {

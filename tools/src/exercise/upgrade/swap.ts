@@ -19,9 +19,9 @@ import {
 import { basename, dirname, join } from 'node:path'
 import { removeIfPossible } from '../../cli/cleanup.ts'
 import { renameWithRetries } from '../../cli/files.ts'
+import { JOURNAL } from '../../parts/prepare.ts'
 import { copyWork } from '../backup.ts'
 
-const JOURNAL = '.upgrade'
 const PLAN_FILE = 'plan.json'
 
 export interface Change {
