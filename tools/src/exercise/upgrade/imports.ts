@@ -5,6 +5,7 @@ import { readText } from '../../cli/read-text.ts'
 import { ROOT } from '../../cli/root.ts'
 import type { Files } from '../../parts/files.ts'
 import { resolveImport, specifierFor } from '../../parts/imports.ts'
+import { RENAMED_IDENTIFIERS } from '../../parts/renamed-identifiers.ts'
 import { exportedNames, importsOf } from '../imports.ts'
 import { withEdits } from '../rename.ts'
 
@@ -70,7 +71,10 @@ export function importRepairer(files: Files): (file: string, code: string) => st
     const target = isTool ? from : resolveImport(paths, file, from)
     if (!isTool && !from.startsWith('.')) return null
     if (target !== null && !isTool && !modules.has(target)) return null
-    const names = [name, RENAMED_HELPERS.get(name) ?? name]
+    const names = [
+      name,
+      RENAMED_HELPERS.get(name) ?? RENAMED_IDENTIFIERS.get(name) ?? name,
+    ]
     const offered = target === null ? undefined : exported.get(target)
     if (offered === null || offered?.includes(name)) return null
     for (const home of [target ?? '', ...exported.keys()]) {
