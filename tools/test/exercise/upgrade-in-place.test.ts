@@ -175,4 +175,6 @@ test('an experiment in the part stays out, or else nothing changes', () => {
   )
   expect(contentsOf(folder)).toEqual(before)
   expect(readdirSync(dirname(folder))).toEqual(['part1'])
+  writeFileSync(join(root, 'part1', RAFT), '')
+  expect(() => upgrade(folder, root)).toThrow('you have edited part1/src/raft.ts')
 })

@@ -33,12 +33,20 @@ export function exerciseTarget(
   stage = 1,
 ): Target {
   const { files: solved, unavailable } = readReleasedPart(root, part)
-  const given = (first: number): Files =>
-    new Map([
-      ...supportFiles(root, part, folder, solved),
-      ...stubbedSources(root, part, solved, first),
-      [GIVEN_CODE, ''],
-    ])
+  const edited = unavailable.map((file) => `${part}/${file}`)
+  const given = (first: number): Files => {
+    try {
+      return new Map([
+        ...supportFiles(root, part, folder, solved),
+        ...stubbedSources(root, part, solved, first),
+        [GIVEN_CODE, ''],
+      ])
+    } catch (error) {
+      // The reader may have renamed a method that needs a stub.
+      assertReleased(edited)
+      throw error
+    }
+  }
   const methods = plansUpTo(root, part).flatMap(({ plan }) =>
     plan.stages.flatMap(({ write }) => write.map(({ symbol }) => [symbol, symbol])),
   )
@@ -53,7 +61,7 @@ export function exerciseTarget(
       ...releasedOriginals(part),
     ],
     assigned: new Map(assigned),
-    unavailable: unavailable.map((file) => `${part}/${file}`),
+    unavailable: edited,
   }
 }
 
