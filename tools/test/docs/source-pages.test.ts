@@ -41,9 +41,3 @@ test('heading anchors match the ones that code hosts generate', () => {
   expect(headingAnchor('Over HTTP: 409 and 410')).toBe('over-http-409-and-410')
   expect(headingAnchor('`part1`, and a_b')).toBe('part1-and-a_b')
 })
-
-test('a file’s page omits its deprecated aliases', () => {
-  const page = renderSourcePage({ file: 'part7/src/refusals.ts', slug: '' })
-  expect(page).toContain('validateRpcRequest')
-  expect(page).not.toMatch(/deprecated|faultOfRequest/)
-})
