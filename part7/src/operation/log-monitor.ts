@@ -5,28 +5,29 @@
 import { statSync } from 'node:fs'
 import { listFileNumbers } from '../storage-segments.ts'
 
-const CHECK_INTERVAL_MS = 2_000
+/** Writes that are acknowledged between the deletion and the next check are lost. */
+const CHECK_INTERVAL_MS = 250
 
 export class LogMonitor {
   private readonly file: string
   /** The segment that was being written at the last check. */
   private active = { number: -1, inode: 0n }
+  private isGone = false
+  private readonly onChange: (problem: string | null) => void
   private timer: NodeJS.Timeout | undefined
 
-  /** @param file a log that is already open. */
-  constructor(file: string) {
+  /**
+   * @param file a log that is already open.
+   * @param onChange called when the log has gone, and with null when it's back.
+   */
+  constructor(file: string, onChange: (problem: string | null) => void) {
     this.file = file
+    this.onChange = onChange
     this.isLogGone()
   }
 
-  /** Calls `warn` at most once. */
-  start(warn: (text: string) => void): void {
-    this.timer = setInterval(() => {
-      const problem = this.findProblem()
-      if (problem === null) return
-      this.stop()
-      warn(problem)
-    }, CHECK_INTERVAL_MS).unref()
+  start(): void {
+    this.timer = setInterval(() => this.findProblem(), CHECK_INTERVAL_MS).unref()
   }
 
   stop(): void {
@@ -34,12 +35,14 @@ export class LogMonitor {
   }
 
   findProblem(): string | null {
-    if (!this.isLogGone()) return null
-    return (
-      `${this.file} was deleted, moved or replaced, so this server will lose its data ` +
-      'when it stops. It takes no snapshots, but one from the leader can still stop it, ' +
-      'so stop writing, and read the data out now. See "A deleted log" in docs/running.md'
-    )
+    const wasGone = this.isGone
+    this.isGone = this.isLogGone()
+    const problem = this.isGone
+      ? `${this.file} was deleted, moved or replaced, so this server will lose its data ` +
+        'when it stops. Keep it running, and see "A deleted log" in docs/running.md'
+      : null
+    if (this.isGone !== wasGone) this.onChange(problem)
+    return problem
   }
 
   /**
@@ -56,7 +59,8 @@ export class LogMonitor {
       return inode !== this.active.inode
     } catch (error) {
       // Other errors, such as too many open files, say nothing about the log.
-      return ['ENOENT', 'ENOTDIR'].includes((error as NodeJS.ErrnoException).code ?? '')
+      const { code } = error as NodeJS.ErrnoException
+      return this.isGone || code === 'ENOENT' || code === 'ENOTDIR'
     }
   }
 }

@@ -10,9 +10,8 @@ import { join } from 'node:path'
 import type { AppliedEntry, Clock, Report } from '../messages.ts'
 import type { ConsensusModule, Timing } from '../raft.ts'
 import { type Carry, crash, Server } from '../server.ts'
-import { KeyValueService } from '../service.ts'
 import type { Restoration } from '../snapshots.ts'
-import { FileStorage, StorageError } from '../storage.ts'
+import { StorageError } from '../storage.ts'
 import {
   listenOnAll,
   tryListening,
@@ -24,10 +23,12 @@ import { guardClock, settingName, withMachine } from './embedding.ts'
 import { StartError, UsageError } from './errors.ts'
 import { TestLog } from './feed.ts'
 import { assertCompatibleDirectory, createDataDirectory, LOG_FILE } from './folder.ts'
+import { GuardedService } from './guarded-service.ts'
 import { createApp } from './http.ts'
 import { StoredIdentity } from './identity.ts'
 import { createHttpServer, toRequestListener } from './listen.ts'
 import { LogMonitor } from './log-monitor.ts'
+import { LostLogs, TrackedStorage } from './lost-logs.ts'
 import {
   fromRaftMember,
   hostOf,
@@ -84,7 +85,10 @@ export async function startServer(options: ServeOptions): Promise<KeyValueServer
       logger.warn(text)
       embedding?.onProblem('unsynced directory', text)
     })
-    const storage = new FileStorage(join(folder, LOG_FILE), clockFor(options).setTimeout)
+    const storage = new TrackedStorage(
+      join(folder, LOG_FILE),
+      clockFor(options).setTimeout,
+    )
     try {
       return new KeyValueServer(options, storage, tls)
     } catch (error) {
@@ -116,12 +120,13 @@ async function orStartError<T>(work: () => T): Promise<Awaited<T>> {
 export class KeyValueServer {
   private readonly options: ServeOptions
   private readonly tls: ServerTls | null
-  private readonly storage: FileStorage
+  private readonly storage: TrackedStorage
   private readonly logMonitor: LogMonitor
+  private readonly lostLogs: LostLogs
   private readonly testLog: TestLog
   private readonly raftServer: Server
   /** @internal */
-  readonly service: KeyValueService
+  readonly service: GuardedService
   /** @internal */
   readonly membership: Membership
   /** @internal */
@@ -136,14 +141,16 @@ export class KeyValueServer {
   private lastRole = 'Dead'
   private stopping: Promise<void> | null = null
 
-  constructor(options: ServeOptions, storage: FileStorage, tls: ServerTls | null) {
+  constructor(options: ServeOptions, storage: TrackedStorage, tls: ServerTls | null) {
     this.options = options
     this.tls = tls
     const { id, members, timing, lease, logger, folder, timeoutMs } = options
     const { machine, createStore, onFatal = crash } = options.embedding ?? {}
     const clock = clockFor(options)
     this.storage = storage
-    this.logMonitor = new LogMonitor(join(folder, LOG_FILE))
+    this.logMonitor = new LogMonitor(join(folder, LOG_FILE), (problem) =>
+      this.onOwnLog(problem),
+    )
     const identity = new StoredIdentity(folder, (cluster) =>
       logger.info({ cluster }, `is of cluster ${cluster}`),
     )
@@ -161,7 +168,11 @@ export class KeyValueServer {
       network,
     )
     this.bootstrap = bootstrap
-    this.service = new KeyValueService({ clock, consensus, timeoutMs, createStore })
+    const lostLogs = new LostLogs(consensus, storage)
+    this.lostLogs = lostLogs
+    this.service = new GuardedService({
+      ...{ clock, consensus, timeoutMs, createStore, lostLogs },
+    })
     this.membership = new Membership({
       clock,
       consensus,
@@ -204,6 +215,11 @@ export class KeyValueServer {
       },
       onChange: (report) => this.onChange(report),
       onHeartbeat: (message) => this.status.hear(message),
+      hasLostLog: () => lostLogs.ids.has(id),
+      onLogStatus(peerId, hasLostLog) {
+        lostLogs.note(peerId, hasLostLog)
+        service.releaseSoon()
+      },
       lease,
       ...(tls && { tls }),
       ...(timing && { timing }),
@@ -261,10 +277,7 @@ export class KeyValueServer {
       `server ${id} listens at ${scheme}://${http}`,
     )
     this.localMember.start(() => this.isBlocked)
-    this.logMonitor.start((text) => {
-      logger.warn(text)
-      embedding?.onProblem('deleted log', text)
-    })
+    this.logMonitor.start()
   }
 
   /** Joins the cluster, retrying as needed. @throws NotDone @throws StartError */
@@ -356,7 +369,7 @@ export class KeyValueServer {
         applied: () => status.applied(),
         follow: (onLine) => testLog.follow((line) => onLine(translateLogLine(line))),
         leaderHeardMsAgo: () => status.leaderHeardMsAgo(),
-        whyNotReady: () => status.whyNotReady(),
+        whyNotReady: () => this.logMonitor.findProblem() ?? status.whyNotReady(),
         setBlocked: (isBlocked) => this.setBlocked(isBlocked),
         takeSnapshot: () => this.snapshots.take(),
         openSnapshot: () => this.snapshots.open(),
@@ -413,6 +426,17 @@ export class KeyValueServer {
     if (role !== this.lastRole)
       this.options.logger.info({ role, term }, describeRole(role, term))
     this.lastRole = role
+  }
+
+  private onOwnLog(problem: string | null): void {
+    const { id, logger, embedding } = this.options
+    this.lostLogs.note(id, problem !== null)
+    this.service.releaseSoon()
+    if (problem === null) logger.info('the log is back')
+    else {
+      logger.warn(problem)
+      embedding?.onProblem('deleted log', problem)
+    }
   }
 
   private get isBlocked(): boolean {

@@ -27,7 +27,7 @@ test.skipIf(process.platform === 'win32').each<[string, (segment: string) => voi
     rmSync(directory, { recursive: true, force: true })
   })
   const warn = vi.fn()
-  new LogMonitor(file).start(warn)
+  new LogMonitor(file, warn).start()
   const last = { index: 1, term: 1 }
   const placed = { index: 1, configuration: { members: [], removed: [] } }
   for (const step of [
