@@ -12,6 +12,7 @@ import { decode, encode } from './encoding.ts'
 import type { Labels } from './log-lines.ts'
 import { type AnyMachine, discardIfPromise, MUST_BE_SYNCHRONOUS } from './machine.ts'
 import { show } from './plain-data.ts'
+import { createStamp, withStamp } from './stamp.ts'
 import { callUserCode, describeThrown } from './thrown.ts'
 
 /** In characters. A snapshot travels in whole lines, and each slice is one. */
@@ -40,8 +41,9 @@ export type StoreEvents = EventEmitter<{
 /** A read that returns nothing, once the state includes every earlier command. */
 export const READ_BARRIER: Read = { op: 'get', key: 'barrier' }
 
+/** Call this once per command, so that its retries share a stamp. */
 export function toOperation(command: string): Operation {
-  return { op: 'append', key: 'command', value: command }
+  return { op: 'append', key: createStamp(), value: command }
 }
 
 export function toCheckOperation(entry: CheckEntry): Operation {
@@ -102,7 +104,8 @@ export class MachineStore implements Store {
     if (entry) this.events?.emit('check', index, entry)
     if (operation.op !== 'append') return { kind: 'absent' }
     const startedAt = performance.now()
-    const previous = JSON.stringify(this.execute(operation.value))
+    const outcome = withStamp(operation.key, () => this.execute(operation.value))
+    const previous = JSON.stringify(outcome)
     this.events?.emit('command', index, performance.now() - startedAt, this.thrown)
     this.events?.emit('change')
     return { kind: 'changed', version: index, previous }
