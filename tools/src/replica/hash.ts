@@ -17,6 +17,11 @@ const VALUES_PER_CLOCK_READ = 500
 
 export interface StateHash {
   readonly hash: string
+  /**
+   * The same, unless a typed array holds a NaN. The bits of a NaN depend on the CPU and on
+   * how it was computed, and `hash` must stay comparable with those in existing logs.
+   */
+  readonly canonical: string
   /** Roughly the number of values in the state. */
   readonly size: number
 }
@@ -31,7 +36,11 @@ export interface StateHash {
 export function hashState(state: object, deadline: number): StateHash | null {
   const walk = new Walk(deadline)
   try {
-    return { hash: digest(walk.textOf(state, 0)), size: walk.size }
+    const hash = digest(walk.textOf(state, 0))
+    const { size, arraysWithNaN } = walk
+    if (arraysWithNaN.size === 0) return { hash, canonical: hash, size }
+    const again = new Walk(deadline, withUniformNaNs(arraysWithNaN))
+    return { hash, canonical: digest(again.textOf(state, 0)), size }
   } catch (error) {
     if (error instanceof OutOfTime) return null
     throw error
@@ -40,17 +49,34 @@ export function hashState(state: object, deadline: number): StateHash | null {
 
 class OutOfTime extends Error {}
 
+/** Copies of the arrays' buffers, since other views and the buffer show those bits too. */
+function withUniformNaNs(arrays: Iterable<Float64Array>): Map<object, ArrayBufferLike> {
+  const copies = new Map<object, ArrayBufferLike>()
+  for (const array of arrays) {
+    const { buffer, byteOffset, BYTES_PER_ELEMENT: width } = array
+    if (!copies.has(buffer)) copies.set(buffer, buffer.slice(0))
+    const bytes = new Uint8Array(copies.get(buffer) as ArrayBuffer, byteOffset)
+    for (let i = 0; i < array.length; i += 1)
+      if (Number.isNaN(array[i])) bytes.fill(0xff, i * width, (i + 1) * width)
+  }
+  return copies
+}
+
 class Walk {
   size = 0
+  readonly arraysWithNaN = new Set<Float64Array>()
   private readonly deadline: number
+  /** What to read in place of a buffer. */
+  private readonly substitutes: ReadonlyMap<object, ArrayBufferLike> | undefined
   private nextClockRead = VALUES_PER_CLOCK_READ
   /** The depths of the objects that we are inside, and the hashes of large ones. */
   private readonly known = new Map<object, string | number>()
   /** By their number. */
   private readonly recentKeys: { keys: string[]; sorted: string[] }[] = []
 
-  constructor(deadline: number) {
+  constructor(deadline: number, substitutes?: ReadonlyMap<object, ArrayBufferLike>) {
     this.deadline = deadline
+    this.substitutes = substitutes
   }
 
   textOf(value: unknown, depth: number): string {
@@ -80,8 +106,12 @@ class Walk {
     if (kind === 'Date') return String(Number(value))
     if (kind === 'RegExp') return this.textOf(String(value), depth)
     if (kind === 'ArrayBuffer') return this.bytes(new Uint8Array(value as ArrayBuffer))
-    if (ArrayBuffer.isView(value))
-      return this.bytes(new Uint8Array(value.buffer, value.byteOffset, value.byteLength))
+    if (ArrayBuffer.isView(value)) {
+      const text = this.bytes(value)
+      const array = value as Float64Array
+      if (kind.startsWith('Float') && array.includes(NaN)) this.arraysWithNaN.add(array)
+      return text
+    }
     let text = kind === 'Array' ? `${(value as unknown[]).length};` : ''
     if (kind === 'Map' || kind === 'Set') {
       const container = value as Map<unknown, unknown>
@@ -116,9 +146,10 @@ class Walk {
     return `${start},${this.textOf(key, depth)}:${this.textOf(child, depth)}`
   }
 
-  private bytes(bytes: Uint8Array): string {
-    this.spend(bytes.length / BYTES_PER_VALUE)
-    return digest(bytes)
+  private bytes({ buffer, byteOffset, byteLength }: ArrayBufferView): string {
+    this.spend(byteLength / BYTES_PER_VALUE)
+    const source = this.substitutes?.get(buffer) ?? buffer
+    return digest(new Uint8Array(source, byteOffset, byteLength))
   }
 
   private spend(values: number): void {
