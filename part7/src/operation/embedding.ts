@@ -8,7 +8,7 @@
  */
 import * as querystring from 'node:querystring'
 import type { Clock } from '../messages.ts'
-import type { Store } from '../sessions.ts'
+import type { Request, Store } from '../sessions.ts'
 
 export interface Embedding {
   /** `NAME:HASH`, where the hash covers the initial state. */
@@ -20,6 +20,10 @@ export interface Embedding {
   readonly onFatal: (error: Error) => void
   /** Receives what the program must hear of even without a log, each time it's noticed. */
   readonly onProblem: (kind: ProblemKind, text: string) => void
+  /** Each says why a state that is wrong, or may be, rules this out. Otherwise null. */
+  readonly whyNoResult: (request: Request) => string | null
+  readonly whyNoSnapshot: () => string | null
+  readonly whyNotReady: () => string | null
   /** Called once a snapshot has replaced the store. */
   readonly onRestored: () => void
 }

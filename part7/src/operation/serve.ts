@@ -172,6 +172,7 @@ export class KeyValueServer {
     this.lostLogs = lostLogs
     this.service = new GuardedService({
       ...{ clock, consensus, timeoutMs, createStore, lostLogs },
+      whyNoResult: options.embedding?.whyNoResult,
     })
     this.membership = new Membership({
       clock,
@@ -186,6 +187,7 @@ export class KeyValueServer {
     this.snapshots = new SnapshotControls({
       ...{ consensus, service, storage, logger, clock },
       whyNoBackup: () => this.logMonitor.findProblem(),
+      whyHeldBack: options.embedding?.whyNoSnapshot,
       onUnstorable: (text) => options.embedding?.onProblem('unstorable state', text),
     })
     this.status = new StatusTracker({
@@ -369,7 +371,10 @@ export class KeyValueServer {
         applied: () => status.applied(),
         follow: (onLine) => testLog.follow((line) => onLine(translateLogLine(line))),
         leaderHeardMsAgo: () => status.leaderHeardMsAgo(),
-        whyNotReady: () => this.logMonitor.findProblem() ?? status.whyNotReady(),
+        whyNotReady: () =>
+          this.logMonitor.findProblem() ??
+          embedding?.whyNotReady() ??
+          status.whyNotReady(),
         setBlocked: (isBlocked) => this.setBlocked(isBlocked),
         takeSnapshot: () => this.snapshots.take(),
         openSnapshot: () => this.snapshots.open(),

@@ -18,6 +18,8 @@ interface SnapshotControlsOptions {
   readonly clock: Clock
   /** Says if the log is gone, which rules out snapshots, and so backups. */
   readonly whyNoBackup?: () => string | null
+  /** Says if a snapshot could make a wrong state permanent. Its source reports that. */
+  readonly whyHeldBack?: (() => string | null) | undefined
   readonly onUnstorable?: (text: string) => void
 }
 
@@ -65,6 +67,8 @@ export class SnapshotControls {
    */
   private checkState(): string | null {
     const { service, logger, clock, whyNoBackup, onUnstorable } = this.options
+    const reason = this.options.whyHeldBack?.()
+    if (reason) return reason
     const missingLog = whyNoBackup?.()
     const problem = missingLog ?? service.store.whyUnstorable?.() ?? null
     if (problem === null) return null

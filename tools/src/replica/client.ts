@@ -10,21 +10,33 @@ import { realClock } from '../../../part7/src/operation/transport.ts'
 import { CallQueue } from './call-queue.ts'
 import { decode, encode, encodeCommand } from './encoding.ts'
 import { ApplyError, discardIfPromise } from './machine.ts'
-import { READ_BARRIER, toOperation, toOutcome } from './machine-store.ts'
+import {
+  READ_BARRIER,
+  type StoreEvents,
+  toOperation,
+  toOutcome,
+} from './machine-store.ts'
 
 export const STOPPED = 'this replica has stopped'
 
 type Query<S, T> = (state: Readonly<S>) => T
 
+export interface LocalState<S> {
+  readonly state: () => S
+  readonly events: StoreEvents
+  /** Why the state is wrong, or null. */
+  readonly whyNoResults: () => string | null
+  /** Fires when the replica stops. Later calls reject with its reason. */
+  readonly signal: AbortSignal
+}
+
 export class ReplicaClient<S, C, R> {
   private readonly client: KeyValueClient
   private readonly commands = new CallQueue()
   private readonly reads = new CallQueue()
-  private readonly state: () => S
-  private readonly signal: AbortSignal
+  private readonly local: LocalState<S>
 
-  /** @param signal fires when the replica stops. Later calls reject with its reason. */
-  constructor(transport: Transport, state: () => S, signal: AbortSignal) {
+  constructor(transport: Transport, local: LocalState<S>) {
     this.client = new KeyValueClient({
       // It redirects the client to the leader, so there is nothing to discover.
       servers: ['this server'],
@@ -32,8 +44,7 @@ export class ReplicaClient<S, C, R> {
       clock: realClock,
       random: Math.random,
     })
-    this.state = state
-    this.signal = signal
+    this.local = local
   }
 
   readonly submit = (command: C): Promise<R> => this.execute(command).catch(rejectLater)
@@ -44,13 +55,31 @@ export class ReplicaClient<S, C, R> {
   /** Resolves after one linearizable read, however long that takes, or on the signal. */
   readonly catchUp = async (signal: AbortSignal): Promise<void> => {
     while (!signal.aborted) {
-      if (await this.client.execute(READ_BARRIER, { signal }).catch(() => null)) return
+      if (await this.awaitBarrier(signal).catch(() => null)) return
     }
   }
 
+  /** Runs a query on the local state as it is. @returns the encoded result. */
+  readonly readLocally = (query: Query<S, unknown>): string => {
+    this.assertNotWrong()
+    return runQuery(query, this.local.state())
+  }
+
+  private async awaitBarrier(signal: AbortSignal): Promise<true> {
+    await this.client.execute(READ_BARRIER, { signal })
+    this.local.events.emit('read')
+    return true
+  }
+
+  private assertNotWrong(): void {
+    const reason = this.local.whyNoResults()
+    if (reason) throw new NotDone(reason)
+  }
+
   private async execute(command: C): Promise<R> {
-    const { signal } = this
+    const { signal } = this.local
     signal.throwIfAborted()
+    this.assertNotWrong()
     const text = encodeCommand(command)
     const result = await this.commands
       .run(text.length, () => this.client.execute(toOperation(text), { signal }))
@@ -66,10 +95,10 @@ export class ReplicaClient<S, C, R> {
   }
 
   private async query<T>(query: Query<S, T>): Promise<T> {
-    const { signal } = this
+    const { signal } = this.local
     checkQuery(query, 'read')
     await this.reads
-      .run(0, () => this.client.execute(READ_BARRIER, { signal }))
+      .run(0, () => this.awaitBarrier(signal))
       .catch((error) => {
         signal.throwIfAborted()
         // A read has no effect to be unsure of.
@@ -77,7 +106,7 @@ export class ReplicaClient<S, C, R> {
           ? new NotDone('no leader confirmed the read in time')
           : error
       })
-    return decode(runQuery(query, this.state())) as T
+    return decode(this.readLocally(query)) as T
   }
 }
 

@@ -2,14 +2,20 @@
 import { EventEmitter, once, setMaxListeners } from 'node:events'
 import { NotDone } from '../../../part7/src/client.ts'
 import { startServer } from '../../../part7/src/operation/serve.ts'
-import { checkQuery, ReplicaClient, runQuery, STOPPED } from './client.ts'
+import { checkQuery, ReplicaClient, STOPPED } from './client.ts'
 import { encode, machineId } from './encoding.ts'
 import { translateLogLine } from './log-lines.ts'
 import { checkMachine, type Machine } from './machine.ts'
-import { MachineStore, STORE_LABELS, type StoreEvents } from './machine-store.ts'
-import { startMonitors } from './monitors.ts'
+import {
+  isCommand,
+  MachineStore,
+  STORE_LABELS,
+  type StoreEvents,
+} from './machine-store.ts'
+import { Monitors } from './monitors.ts'
 import { toServeOptions, watchSignals } from './options.ts'
 import { ReplicaTransport } from './transport.ts'
+import { Trust } from './trust.ts'
 import { Warnings } from './warnings.ts'
 import { watch } from './watch.ts'
 
@@ -23,7 +29,7 @@ export interface Replica<S extends object = object, C = unknown, R = unknown> {
    * @throws NotDone if it never takes effect, UnknownOutcome if it may, or ApplyError.
    */
   submit(command: C): Promise<R>
-  /** A linearizable read, which returns a copy. The query must not change the state. */
+  /** A linearizable read, which returns a copy. The query can't change the state. */
   read<T>(query: (state: Readonly<S>) => T): Promise<T>
   /**
    * Yields a copy of the query's result, first as `read` would, and then whenever it
@@ -33,7 +39,7 @@ export interface Replica<S extends object = object, C = unknown, R = unknown> {
     query: (state: Readonly<S>) => T,
     options?: { readonly signal?: AbortSignal | undefined },
   ): AsyncIterable<T>
-  /** Hands over leadership, closes the ports and unlocks the directory. */
+  /** Logs a state check, hands over leadership, closes the ports and unlocks the directory. */
   stop(): Promise<void>
   /** Resolves after `stop` or this server's removal, and rejects on a fatal error. */
   readonly stopped: Promise<void>
@@ -57,19 +63,22 @@ export async function startReplica<S extends object, C, R>(
       | { readonly ca: string; readonly cert: string; readonly key: string }
       | undefined
     readonly insecure?: boolean | undefined
+    /** For one run: serves from this state, even if the checks find it wrong. */
+    readonly acceptState?: boolean | undefined
     /** Receives role changes, warnings and errors. */
     readonly log?: ((line: string) => void) | undefined
   },
 ): Promise<Replica<S, C, R>> {
   checkMachine(machine)
   const initial = encode(machine.initial, 'initial')
-  const serveOptions = toServeOptions(options)
+  const { acceptState, ...serveOptions } = toServeOptions(options)
   const controller = new AbortController()
   const { signal } = controller
   const events: StoreEvents = new EventEmitter()
   // Each call and each watcher listens, and Node would print a warning.
   setMaxListeners(0, signal, events)
   const warnings = new Warnings(serveOptions.id, serveOptions.logger)
+  const trust = new Trust(serveOptions.id, acceptState)
   const stopping = once(signal, 'abort')
   const requestStop = () => controller.abort(new NotDone(STOPPED))
   let failure: Error | null = null
@@ -91,7 +100,15 @@ export async function startReplica<S extends object, C, R>(
       translateLogLine: (line) => translateLogLine(line, STORE_LABELS),
       onFatal,
       onProblem: (kind, text) => warnings.emit(kind, text),
+      whyNoResult(request) {
+        const reason = isCommand(request) ? trust.whyNoResults() : null
+        if (reason) monitors.passLeadershipOn()
+        return reason
+      },
+      whyNoSnapshot: () => monitors.whyNoSnapshots(),
+      whyNotReady: () => trust.whyNoResults(),
       onRestored() {
+        trust.reset()
         events.emit('snapshot')
         events.emit('change')
       },
@@ -99,11 +116,16 @@ export async function startReplica<S extends object, C, R>(
   })
   const transport = new ReplicaTransport(server, serveOptions, warnings, onFatal)
   const state = () => (server.service.store as MachineStore).state as S
-  const { submit, read, catchUp } = new ReplicaClient<S, C, R>(transport, state, signal)
-  const local = { server, transport, events, warnings, signal, state, catchUp, onFatal }
-  startMonitors(local, serveOptions)
+  const local = { server, transport, events, warnings, trust, signal, state, onFatal }
+  const { submit, read, catchUp, readLocally } = new ReplicaClient<S, C, R>(transport, {
+    ...local,
+    whyNoResults: () => (monitors.isCaughtUp ? trust.whyNoResults() : null),
+  })
+  const monitors: Monitors = new Monitors({ ...local, catchUp }, serveOptions)
   const closed = stopping.then(async () => {
+    if (!failure) await monitors.logFinalCheck().catch(onFatal)
     if (!failure) await server.handOver().catch(onFatal)
+    monitors.stop()
     await server.stop().catch(onFatal)
     await transport.close()
   })
@@ -118,7 +140,7 @@ export async function startReplica<S extends object, C, R>(
       checkQuery(query, 'watch')
       return watch({
         ...{ events, catchUp, signals: [signal, ...watchSignals(options)] },
-        runQuery: () => runQuery(query, state()),
+        runQuery: () => readLocally(query),
         failure: () => failure,
       })
     },

@@ -1,13 +1,18 @@
 /**
  * Puts a Machine behind part 7's sessions, which know only keys and values. No other file
- * knows the disguise: a command is an append, its outcome is the "previous value", and a
- * snapshot's pairs are slices of the encoded state. A state check's entries are deletes,
- * which a release without the check ignores.
+ * knows the disguise: a command is an append, its stamp is the key, its outcome is the
+ * "previous value", and a snapshot's pairs are slices of the encoded state. A state check's
+ * entries are deletes.
  */
 import type { EventEmitter } from 'node:events'
 import { z } from 'zod'
 import type { Operation, Pair, Read, Result } from '../../../part7/src/kv.ts'
-import type { Result as SessionResult, Store } from '../../../part7/src/sessions.ts'
+import {
+  type Entry,
+  type Result as SessionResult,
+  type Store,
+  toEntry,
+} from '../../../part7/src/sessions.ts'
 import { decode, encode } from './encoding.ts'
 import type { Labels } from './log-lines.ts'
 import { type AnyMachine, discardIfPromise, MUST_BE_SYNCHRONOUS } from './machine.ts'
@@ -22,9 +27,22 @@ const SLICE_LENGTH = 32_000
 export type Outcome =
   { readonly result: string } | { readonly error: string; readonly hasThrown?: true }
 
-/** Asks every replica for its state's hash, or reports one for the check at an index. */
+/** One server's hash for the check at an index. See StateHash. */
+const HASH_REPORT = z.object({
+  check: z.int(),
+  server: z.int(),
+  hash: z.string(),
+  canonical: z.string().optional(),
+  /** The server runs with `acceptState`. */
+  isAccepted: z.boolean().optional(),
+})
+export type HashReport = z.infer<typeof HASH_REPORT>
+
+/** Without a report, it asks every replica for its state's hash. */
 const CHECK_ENTRY = z.object({
-  report: z.object({ check: z.int(), server: z.int(), hash: z.string() }).optional(),
+  report: HASH_REPORT.optional(),
+  /** The command at this index throws on this server, and has never done otherwise. */
+  alwaysThrew: z.object({ index: z.int(), server: z.int() }).optional(),
 })
 export type CheckEntry = z.infer<typeof CHECK_ENTRY>
 
@@ -32,10 +50,12 @@ export type CheckEntry = z.infer<typeof CHECK_ENTRY>
 export type StoreEvents = EventEmitter<{
   /** A command or a snapshot may have changed the state. */
   change: []
-  command: [index: number, tookMs: number, thrown: unknown]
+  command: [index: number, tookMs: number, failure: { thrown: unknown } | null]
   check: [index: number, entry: CheckEntry]
   /** A snapshot was begun or installed. */
   snapshot: []
+  /** A linearizable read has succeeded, so the replica has caught up. */
+  read: []
 }>
 
 /** A read that returns nothing, once the state includes every earlier command. */
@@ -44,6 +64,17 @@ export const READ_BARRIER: Read = { op: 'get', key: 'barrier' }
 /** Call this once per command, so that its retries share a stamp. */
 export function toOperation(command: string): Operation {
   return { op: 'append', key: createStamp(), value: command }
+}
+
+export function isCommand({ op }: Pick<Entry, 'op'>): boolean {
+  return op === 'append'
+}
+
+/** Null for any other entry of the log. */
+export function checkEntryIn(command: string | null): CheckEntry | null {
+  // Most entries aren't worth parsing.
+  const entry = command?.includes('"delete"') ? toEntry(command) : null
+  return entry?.op === 'delete' ? toCheckEntry(entry.key) : null
 }
 
 export function toCheckOperation(entry: CheckEntry): Operation {
@@ -105,10 +136,10 @@ export class MachineStore implements Store {
     if (operation.op !== 'append') return { kind: 'absent' }
     const startedAt = performance.now()
     const outcome = withStamp(operation.key, () => this.execute(operation.value))
-    const previous = JSON.stringify(outcome)
-    this.events?.emit('command', index, performance.now() - startedAt, this.thrown)
+    const failure = 'hasThrown' in outcome ? { thrown: this.thrown } : null
+    this.events?.emit('command', index, performance.now() - startedAt, failure)
     this.events?.emit('change')
-    return { kind: 'changed', version: index, previous }
+    return { kind: 'changed', version: index, previous: JSON.stringify(outcome) }
   }
 
   /** Never throws: every server applies the same entry, so they would all stop. */

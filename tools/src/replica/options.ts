@@ -40,12 +40,15 @@ const SCHEMA = z.strictObject({
   listen: text.optional(),
   tls: z.strictObject({ ca: path, cert: path, key: path }).optional(),
   insecure: z.boolean().default(false),
+  acceptState: z.boolean().default(false),
   log: callback.optional(),
 })
 
 /** @throws TypeError, which names the option. */
-export function toServeOptions(options: unknown): ServeOptions {
-  const { id, cluster, data, electionTimeout, listen, tls, insecure, log } =
+export function toServeOptions(
+  options: unknown,
+): ServeOptions & { acceptState: boolean } {
+  const { id, cluster, data, electionTimeout, listen, tls, insecure, acceptState, log } =
     parseOptions(SCHEMA, options)
   const members = forOption('cluster', () => parseMembers(cluster))
   if (!members.some((member) => member.id === id))
@@ -70,6 +73,7 @@ export function toServeOptions(options: unknown): ServeOptions {
     // The program may change its working directory.
     folder: resolve(data),
     insecure,
+    acceptState,
     logger: createLogger(log),
     ...(files && { tls: files }),
     ...(listen && { listen }),

@@ -1,61 +1,151 @@
-/** A restart replays the log since the last snapshot. This keeps that short and honest. */
+/**
+ * A restart replays the log since the last snapshot, perhaps with an edited `apply`. This
+ * compares what the commands do now with what they did before.
+ */
 import type { Logger } from 'pino'
+import type { Clock } from '../../../part7/src/messages.ts'
 import { RateLimitedWarnings } from '../../../part7/src/operation/warnings.ts'
-import type { StoreEvents } from './machine-store.ts'
+import { hashState } from './hash.ts'
+import type { LoggedChecks } from './logged-checks.ts'
+import type { CheckEntry, StoreEvents } from './machine-store.ts'
+import type { OutcomeRecord } from './outcome-record.ts'
+import { tally } from './tally.ts'
 import { describeThrown, framesOf } from './thrown.ts'
-import type { Warnings } from './warnings.ts'
+import type { Trust } from './trust.ts'
 
-/** Commands that took this long are worth a snapshot, since a replay never yields. */
-const MAX_REPLAY_MS = 500
-/** About how fast a slow machine encodes a state. */
-const SNAPSHOT_VALUES_PER_MS = 250
+/** Stands for this server before its restart, whose hash is evidence but has no vote. */
+const FORMER_SELF = -1
+const RETRY_MS = 500
 
 export interface ReplayOptions {
+  readonly id: number
+  readonly clock: Clock
   readonly events: StoreEvents
-  readonly warnings: Warnings
+  readonly trust: Trust
+  readonly record: OutcomeRecord
+  readonly checks: LoggedChecks
   readonly logger: Logger
   /** The last entry that was on disk at the start. */
   readonly lastReplayedIndex: number
-  /** How long a snapshot may block the event loop. */
-  readonly budgetMs: number
-  /** The number of values in the state; null until it has caught up, or in a mismatch. */
-  readonly trustedSize: () => number | null
-  readonly requestSnapshot: () => void
+  readonly state: () => object
+  readonly memberIds: () => readonly number[]
+  readonly snapshotIndex: () => number
+  /** Makes one attempt, and resolves to whether the entry is known to be committed. */
+  readonly propose: (entry: CheckEntry) => Promise<boolean>
 }
 
-export function watchCommands(options: ReplayOptions): void {
-  const { events, warnings, logger, lastReplayedIndex, budgetMs } = options
-  const errorLog = new RateLimitedWarnings(logger)
-  let liveMs = 0
-  let isSuspect = false
-  events.on('snapshot', () => {
-    liveMs = 0
-    isSuspect = false
-  })
-  events.on('command', (index, tookMs, thrown) => {
-    if (index <= lastReplayedIndex && !isSuspect && looksLikeBug(thrown)) {
-      isSuspect = true
-      warnings.warn(
-        'replay error',
-        `while replaying entry ${index}, ${describeWithStack(thrown)}. If that is a ` +
-          "deliberate rejection, it's harmless. Otherwise the state lacks that command: " +
-          'fix `apply` and restart, before a snapshot or backup makes the loss permanent',
-      )
-    } else if (thrown !== undefined && logger.isLevelEnabled('warn'))
-      errorLog.say(describeWithStack(thrown))
-    // A snapshot would make the work of a badly edited `apply` permanent.
-    const size = options.trustedSize()
-    if (size === null || isSuspect) return
-    liveMs += tookMs
-    if (liveMs >= MAX_REPLAY_MS && size / SNAPSHOT_VALUES_PER_MS <= budgetMs)
-      options.requestSnapshot()
-  })
+export class ReplayGuard {
+  /** From then on, the state check takes over. */
+  isCaughtUp = false
+  private readonly options: ReplayOptions
+  private readonly errorLog: RateLimitedWarnings
+  private suspectIndex: number | null = null
+  /** By a command's index: the servers that have said that it always threw. */
+  private readonly witnesses = new Map<number, Set<number>>()
+  private timer: unknown
+  private isStopped = false
+
+  constructor(options: ReplayOptions) {
+    this.options = options
+    this.errorLog = new RateLimitedWarnings(options.logger)
+    const { events, record, trust } = options
+    events.on('command', (index, _, failure) => {
+      if (failure) this.onThrown(index, failure.thrown)
+      record.add(index, failure ? 'threw' : 'succeeded', trust.isTrusted)
+    })
+    events.on('check', (index, { report, alwaysThrew }) => {
+      if (alwaysThrew) this.addWitness(alwaysThrew.index, alwaysThrew.server)
+      if (!report && !this.isCaughtUp && index === options.checks.last.index)
+        this.compare(index)
+    })
+    const adopt = () => record.adopt(options.snapshotIndex())
+    events.on('snapshot', () => trust.isTrusted && adopt())
+    trust.on('cleared', adopt)
+    trust.on('outvoted', () => trust.isAccepted || record.forget())
+  }
+
+  /** Call this once the replica has caught up. */
+  finish(): void {
+    const { trust, record, snapshotIndex } = this.options
+    this.isCaughtUp = true
+    if (trust.isAccepted && trust.doubt) record.adopt(snapshotIndex())
+    if (this.suspectIndex !== null && trust.isSuspect)
+      this.witnessesOf(this.suspectIndex)
+    this.testifySoon(0)
+  }
+
+  stop(): void {
+    this.isStopped = true
+    this.options.clock.clearTimeout(this.timer)
+  }
+
+  private onThrown(index: number, thrown: unknown): void {
+    const { record, trust, logger, lastReplayedIndex } = this.options
+    const describe = () =>
+      [`\`apply\` threw "${describeThrown(thrown)}"`, ...framesOf(thrown)].join(' ')
+    if (logger.isLevelEnabled('warn')) this.errorLog.say(describe())
+    if (index > lastReplayedIndex || trust.isBroken) return
+    const before = record.before(index)
+    if (before === 'succeeded') trust.noteBroken(index, describe())
+    else if (before !== 'threw' && looksLikeBug(thrown) && !trust.isSuspect) {
+      trust.noteSuspect(index, describe())
+      this.suspectIndex = index
+    }
+  }
+
+  /** The replay already blocks the program, so this hash has no deadline. */
+  private compare(index: number): void {
+    const { id, state, checks, trust, memberIds } = this.options
+    let own: ReturnType<typeof hashState>
+    try {
+      own = hashState(state(), Number.POSITIVE_INFINITY)
+    } catch {
+      // The state check reports a state that can't be hashed.
+      return
+    }
+    const logged = checks.last.reports.map((report) =>
+      report.server === id ? { ...report, server: FORMER_SELF } : report,
+    )
+    const reports = own ? [...logged, { ...own, check: index, server: id }] : logged
+    trust.noteReplay(index, tally(reports, id, memberIds()))
+  }
+
+  /**
+   * If the whole cluster crashed before a command ran, no server has a record of it, and so
+   * none can confirm another's state. But then no client has seen it succeed, either.
+   */
+  private addWitness(index: number, server: number): void {
+    const { trust, memberIds } = this.options
+    const witnesses = this.witnessesOf(index).add(server)
+    if (index === this.suspectIndex && memberIds().every((id) => witnesses.has(id)))
+      trust.clearSuspect()
+    if (this.isCaughtUp) this.testifySoon(0)
+  }
+
+  private witnessesOf(index: number): Set<number> {
+    if (!this.witnesses.has(index)) this.witnesses.set(index, new Set())
+    return this.witnesses.get(index) as Set<number>
+  }
+
+  private testifySoon(delayMs: number): void {
+    const { id, clock, record, trust, propose } = this.options
+    clock.clearTimeout(this.timer)
+    if (this.isStopped) return
+    this.timer = clock.setTimeout(() => {
+      for (const [index, witnesses] of this.witnesses) {
+        const mayHaveSucceeded = ['succeeded', 'unknown'].includes(
+          `${record.before(index)}`,
+        )
+        const alwaysThrew = !mayHaveSucceeded && record.now(index) === 'threw'
+        if (!alwaysThrew || witnesses.has(id) || trust.whyNoResults()) continue
+        void propose({ alwaysThrew: { index, server: id } }).then(
+          (isDone) => isDone || this.testifySoon(RETRY_MS),
+        )
+      }
+    }, delayMs)
+  }
 }
 
 function looksLikeBug(thrown: unknown): boolean {
   return ['TypeError', 'ReferenceError'].includes(Object(thrown).name)
-}
-
-function describeWithStack(thrown: unknown): string {
-  return [`\`apply\` threw "${describeThrown(thrown)}"`, ...framesOf(thrown)].join(' ')
 }

@@ -2,16 +2,15 @@
  * Compares the replicas' states, as etcd's corruption check does. A replica logs a check
  * after it starts, and every few seconds while its state changes. Each replica hashes its
  * state at that entry and logs the hash, so all of them reach the verdict.
- *
- * Nobody stops on a mismatch: the minority may have the only correct copy, and a harmless
- * rolling deploy can also differ for a while.
  */
 import type { Logger } from 'pino'
 import type { Clock } from '../../../part7/src/messages.ts'
 import { hashState, type StateHash } from './hash.ts'
-import type { CheckEntry, StoreEvents } from './machine-store.ts'
+import type { CheckEntry, HashReport, StoreEvents } from './machine-store.ts'
 import { findUnstorable } from './plain-data.ts'
+import { nameServers, type Tally, tally } from './tally.ts'
 import { describeThrown } from './thrown.ts'
+import { GUIDE, type Trust } from './trust.ts'
 import type { Warnings } from './warnings.ts'
 
 const INTERVAL_MS = 3_000
@@ -25,24 +24,17 @@ const GRACE_MS = 2_000
 /** How many checks still accept a lagging member's hash. */
 const MAX_OPEN_CHECKS = 16
 
-const CHANGED_OUTSIDE =
-  "this server's state changed outside `apply`, as by a query that calls `sort`, or by " +
-  'a timer'
-const GUIDE = 'See "When replicas disagree" in docs/replica.md'
-const RECOVERY =
-  'Usually `apply` was edited, a query changes the state, or `apply` depends on ' +
-  'something outside it. The majority may be the wrong side. Stop the servers and copy ' +
-  'their directories. Then fix the code, so that old commands do what they first did ' +
-  '(new behavior needs a new command), and start them again. If this warning returns, ' +
-  'a snapshot holds the damage: take a `backup` of a server that is right and ' +
-  "`restore` it, or delete every directory if you don't need the data. " +
-  GUIDE
+const CHANGED_OUTSIDE = "this server's state changed outside `apply`, as by a timer"
+const CAUSES =
+  'Usually `apply` was edited, or depends on something outside the state. The majority ' +
+  `may be the wrong side. ${GUIDE}`
 
 export interface StateCheckOptions {
   readonly id: number
   readonly clock: Clock
   readonly events: StoreEvents
   readonly warnings: Warnings
+  readonly trust: Trust
   readonly logger: Pick<Logger, 'info'>
   /** How long hashing may block the event loop. */
   readonly budgetMs: number
@@ -56,15 +48,16 @@ export interface StateCheckOptions {
 
 interface Check {
   /** By server ID. */
-  readonly hashes: Map<number, string>
+  readonly reports: Map<number, HashReport>
   timer: unknown
 }
 
 export class StateCheck {
+  isRunning = false
   private readonly options: StateCheckOptions
   /** By the index of their entries, in order. */
   private readonly checks = new Map<number, Check>()
-  private isRunning = false
+  private isStopping = false
   private timer: unknown
   private intervalMs = INTERVAL_MS
   /** Null if hashing gave up. */
@@ -77,15 +70,22 @@ export class StateCheck {
   private deadline: number | null = null
   /** The hash that the others know of. */
   private checkedHash: string | undefined
-  private unsentReport: CheckEntry['report']
+  private unsentReport: HashReport | undefined
+  /** The last check in which this server was in a majority, or outvoted by one. */
+  private lastDecided = 0
   private mismatch: { readonly index: number; readonly ids: number[] } | null = null
 
   constructor(options: StateCheckOptions) {
     this.options = options
     options.events.on('change', () => (this.hasAppliedSince = true))
     options.events.on('check', (index, { report }) => {
-      if (report) this.addHash(report.check, report.server, report.hash)
+      if (report) this.addReport(report)
       else if (this.isRunning) this.beginCheck(index)
+    })
+    options.trust.on('cleared', () => {
+      // The log has no hash of ours yet.
+      this.checkedHash = undefined
+      if (this.isRunning) this.scheduleTick(0)
     })
   }
 
@@ -94,7 +94,18 @@ export class StateCheck {
     return this.mismatch ? null : (this.latest?.size ?? null)
   }
 
-  /** Call this once the replica has caught up, so that old hashes never judge new code. */
+  get isTooSlow(): boolean {
+    return this.obstacle === 'time'
+  }
+
+  /** For a replica that is stopping. @returns the ms that a hash takes, or null if it fails. */
+  dropTimeLimit(): number | null {
+    const startedAt = performance.now()
+    this.isStopping = true
+    return this.hash() ? performance.now() - startedAt : null
+  }
+
+  /** Call this once the replica has caught up. Earlier checks are the replay's. */
   start(): void {
     this.isRunning = true
     this.tick()
@@ -108,7 +119,7 @@ export class StateCheck {
 
   /** Hashing first keeps an idle log from growing. */
   private tick(): void {
-    const hash = this.hash()
+    const hash = this.hash()?.hash
     this.scheduleTick()
     if (hash && hash !== this.checkedHash) void this.propose({})
   }
@@ -120,24 +131,25 @@ export class StateCheck {
     this.timer = clock.setTimeout(() => this.tick(), delayMs * (1 + Math.random() / 3))
   }
 
-  private hash(): string | undefined {
+  private hash(): StateHash | null {
     const { clock, budgetMs } = this.options
     const before = this.hasAppliedSince ? null : this.latest
-    if (before && this.deadline !== null) return before.hash
+    if (before && (this.deadline !== null || this.isStopping)) return before
     if (this.deadline === null) clock.setTimeout(() => this.endTurn(), 0)
     const startedAt = performance.now()
     const cpuBefore = process.cpuUsage()
     this.deadline ??= startedAt + budgetMs
-    const latest = this.tryHashing(this.deadline)
+    const latest = this.tryHashing(this.isStopping ? Infinity : this.deadline)
     const factor = latest ? PAUSE_FACTOR : FAILED_PAUSE_FACTOR
     // A stalled process says nothing about the state's size.
     const cpuMs = process.cpuUsage(cpuBefore).user / 1000
     const tookMs = Math.min(cpuMs, performance.now() - startedAt)
     this.intervalMs = Math.max(INTERVAL_MS, factor * tookMs)
-    if (before && latest && before.hash !== latest.hash) this.hasChangedOutside = true
+    if (before && latest && before.canonical !== latest.canonical)
+      this.hasChangedOutside = true
     this.hasAppliedSince = false
     this.latest = latest
-    return latest?.hash
+    return latest
   }
 
   private tryHashing(deadline: number): StateHash | null {
@@ -176,7 +188,9 @@ export class StateCheck {
     const report = this.unsentReport
     this.deadline = null
     this.unsentReport = undefined
-    if (report && this.isRunning) void this.propose({ report })
+    // A doubtful hash would be evidence against the right state.
+    if (report && this.isRunning && this.options.trust.isTrusted)
+      void this.propose({ report })
   }
 
   /** After a failure, as in a failover, we soon ask for a new check. */
@@ -187,16 +201,18 @@ export class StateCheck {
   }
 
   private beginCheck(index: number): void {
-    const { id } = this.options
-    this.checks.set(index, { hashes: new Map(), timer: null })
+    const { id, trust } = this.options
+    this.checks.set(index, { reports: new Map(), timer: null })
     for (const oldest of [...this.checks.keys()].slice(0, -MAX_OPEN_CHECKS))
       this.closeCheck(oldest)
-    const hash = this.hash()
+    const own = this.hash()
     this.scheduleTick()
-    this.checkedHash = hash
-    if (!hash) return
-    this.unsentReport = { check: index, server: id, hash }
-    this.addHash(index, id, hash)
+    this.checkedHash = own?.hash
+    if (!own) return
+    const { hash, canonical } = own
+    const isAccepted = trust.isAccepted || undefined
+    this.unsentReport = { check: index, server: id, hash, canonical, isAccepted }
+    this.addReport(this.unsentReport)
   }
 
   private closeCheck(index: number): void {
@@ -204,35 +220,42 @@ export class StateCheck {
     this.checks.delete(index)
   }
 
-  private addHash(index: number, server: number, hash: string): void {
-    const { clock, memberIds } = this.options
+  private addReport(report: HashReport): void {
+    const { id, clock, memberIds } = this.options
+    const { check: index, server } = report
     const check = this.checks.get(index)
-    if (!check || check.hashes.has(server)) return
-    const { hashes } = check
-    hashes.set(server, hash)
-    if (new Set(hashes.values()).size > 1 && index >= (this.mismatch?.index ?? 0))
-      this.mismatch = { index, ids: [...hashes.keys()] }
-    const isComplete = memberIds().every((id) => hashes.has(id))
+    if (!check || check.reports.has(server)) return
+    const { reports } = check
+    reports.set(server, report)
+    const result = tally([...reports.values()], id, memberIds())
+    if (result.sides.length > 1 && index >= (this.mismatch?.index ?? 0))
+      this.mismatch = { index, ids: [...reports.keys()] }
+    this.updateTrust(index, result)
+    const isComplete = memberIds().every((each) => reports.has(each))
     if (isComplete)
       for (const earlier of this.checks.keys())
         if (earlier < index) this.closeCheck(earlier)
     clock.clearTimeout(check.timer)
     const delayMs = isComplete ? VERDICT_DELAY_MS : GRACE_MS
-    check.timer = clock.setTimeout(() => this.conclude(index, hashes), delayMs)
+    check.timer = clock.setTimeout(() => this.conclude(index, result), delayMs)
   }
 
-  private conclude(index: number, hashes: ReadonlyMap<number, string>): void {
-    const { warnings, memberIds, logger } = this.options
+  /** This doesn't wait for the other members, since any result until then may be wrong. */
+  private updateTrust(index: number, result: Tally): void {
+    if (index < this.lastDecided) return
+    if (result.isInMajority || result.outvoting.length > 0) this.lastDecided = index
+    this.options.trust.noteCheck(index, result)
+  }
+
+  private conclude(index: number, { sides, outvoting }: Tally): void {
+    const { warnings, memberIds, logger, handOver } = this.options
     // Since it could be hashed, the state is small enough for this.
     if (this.latest) this.warnIfUnstorable()
-    const ids = [...hashes.keys()].sort((a, b) => a - b)
-    const sides = [...new Set(ids.map((id) => hashes.get(id)))]
-      .map((hash) => ids.filter((id) => hashes.get(id) === hash))
-      .sort((a, b) => b.length - a.length)
     const { mismatch } = this
     if (sides.length > 1) this.onMismatch(sides)
     else if (mismatch) {
-      const isMissing = (id: number) => memberIds().includes(id) && !hashes.has(id)
+      const isMissing = (id: number) =>
+        memberIds().includes(id) && !sides[0]?.includes(id)
       if (index < mismatch.index || mismatch.ids.some(isMissing)) return
       this.mismatch = null
       warnings.clear('states differ')
@@ -242,24 +265,21 @@ export class StateCheck {
         'outside change',
         `${CHANGED_OUTSIDE}; a restart may undo it. ${GUIDE}`,
       )
+    // Results and snapshots come from the leader.
+    if (outvoting[0] !== undefined) handOver(outvoting[0])
   }
 
-  /** @param sides the servers that share a state, largest group first. */
-  private onMismatch(sides: readonly number[][]): void {
-    const { id, warnings, memberIds, handOver } = this.options
-    const names = sides.map(
-      (ids) => `server${ids.length > 1 ? 's' : ''} ${ids.join(', ')}`,
-    )
-    const cause = this.hasChangedOutside ? `, and ${CHANGED_OUTSIDE}` : ''
+  private onMismatch(sides: Tally['sides']): void {
+    const { warnings, trust } = this.options
+    const { hasChangedOutside } = this
     this.hasChangedOutside = false
+    // A wrong replica has said so already.
+    if (trust.whyNoResults() && !hasChangedOutside) return
+    const names = sides.map(nameServers).join(' versus ')
+    const cause = hasChangedOutside ? `, and ${CHANGED_OUTSIDE}` : ''
     warnings.warn(
       'states differ',
-      `the replicas' states differ (${names.join(' versus ')})${cause}. ${RECOVERY}`,
+      `the replicas' states differ (${names})${cause}. ${CAUSES}`,
     )
-    // Results and snapshots come from the leader.
-    const members = memberIds()
-    const largest = sides[0]?.filter((each) => members.includes(each)) ?? []
-    const isOutvoted = !largest.includes(id) && 2 * largest.length > members.length
-    if (isOutvoted) handOver(largest[0] as number)
   }
 }

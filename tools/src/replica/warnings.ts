@@ -4,7 +4,7 @@ import type { ProblemKind } from '../../../part7/src/operation/embedding.ts'
 import { escapeControls } from '../../../part7/src/operation/print.ts'
 
 export type WarningKind =
-  ProblemKind | 'states differ' | 'outside change' | 'replay error'
+  ProblemKind | 'states differ' | 'outside change' | 'wrong state'
 
 /** A server without a leader notices the other cluster again every few seconds. */
 const OTHER_CLUSTER_TTL_MS = 10_000

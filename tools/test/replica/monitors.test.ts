@@ -1,26 +1,14 @@
-/** The state check, the replay's safeguards and `watch`, around stores that share a log. */
-import { EventEmitter, once } from 'node:events'
+/** The state check, the pace of snapshots and `watch`, around stores that share a log. */
+import { once } from 'node:events'
 import { PassThrough, Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
-import { pino } from 'pino'
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
-import type { Operation } from '../../../part7/src/kv.ts'
-import { realClock } from '../../../part7/src/operation/transport.ts'
 import { encode } from '../../src/replica/encoding.ts'
-import {
-  MachineStore,
-  STORE_LABELS,
-  type StoreEvents,
-  toCheckOperation,
-  toOperation,
-} from '../../src/replica/machine-store.ts'
-import { watchCommands } from '../../src/replica/replay.ts'
-import { StateCheck } from '../../src/replica/state-check.ts'
-import { Warnings } from '../../src/replica/warnings.ts'
+import { STORE_LABELS, toOperation } from '../../src/replica/machine-store.ts'
+import { paceSnapshots } from '../../src/replica/snapshot-pacing.ts'
 import { watch } from '../../src/replica/watch.ts'
+import { createCluster, createServer, type List, push } from './shared-log.ts'
 
-type List = { items: unknown[] }
-const push = (state: List, item: unknown) => void state.items.push(item)
 const double = (state: List, item: unknown) => void state.items.push(item, item)
 
 let emitted: string[]
@@ -30,16 +18,6 @@ beforeEach(() => {
   spy.mockImplementation((text) => void emitted.push(String(text)))
   return () => spy.mockRestore()
 })
-
-function createServer(id = 0, apply = push) {
-  const events: StoreEvents = new EventEmitter()
-  const machine = { name: 'list', initial: { items: [] }, apply }
-  const store = new MachineStore(machine, encode(machine.initial, ''), events)
-  const lines: string[] = []
-  const logger = pino({}, { write: (line) => lines.push(JSON.parse(line).msg) })
-  const { items } = store.state as List
-  return { id, events, store, items, lines, logger, warnings: new Warnings(id, logger) }
-}
 
 test('a wrong address explains a missing leader, and another cluster does for a while', () => {
   vi.useFakeTimers()
@@ -55,47 +33,6 @@ test('a wrong address explains a missing leader, and another cluster does for a 
 })
 
 describe('the state check', () => {
-  async function createCluster(...applies: (typeof push)[]) {
-    vi.useFakeTimers()
-    onTestFinished(() => void vi.useRealTimers())
-    const log: Operation[] = []
-    const handovers: string[] = []
-    const unheard = new Set<number>()
-    const servers: (ReturnType<typeof createServer> & { check: StateCheck })[] = []
-    const commit = (operation: Operation) => {
-      const index = log.push(operation)
-      for (const server of servers) server?.store.apply(operation, index)
-    }
-    const start = (id: number, apply: typeof push, budgetMs = 50) => {
-      servers[id]?.check.stop()
-      const server = createServer(id, apply)
-      const check = new StateCheck({
-        ...server,
-        budgetMs,
-        clock: { ...realClock, setTimeout, clearTimeout: clearTimeout as never },
-        state: () => server.store.state,
-        memberIds: () => [...new Set([0, 1, 2, ...applies.keys()])],
-        async propose(entry) {
-          if (unheard.has(id)) return false
-          return !!setTimeout(() => commit(toCheckOperation(entry)), 1)
-        },
-        handOver: (to) => handovers.push(`${id} to ${to}`),
-      })
-      for (const [i, operation] of log.entries()) server.store.apply(operation, i + 1)
-      servers[id] = { ...server, check }
-      check.start()
-    }
-    const settle = () => vi.advanceTimersByTimeAsync(10_000)
-    const submit = (item: unknown) => {
-      commit(toOperation(encode(item, '')))
-      return settle()
-    }
-    for (const [id, apply] of applies.entries()) start(id, apply)
-    await settle()
-    const at = (id: number) => servers[id] as (typeof servers)[0]
-    return { log, handovers, unheard, at, start, settle, submit }
-  }
-
   test('is silent while the states match, and logs nothing while they rest', async () => {
     const { log, submit, settle } = await createCluster(push, push, push)
     const before = log.length
@@ -111,7 +48,7 @@ describe('the state check', () => {
     expect(emitted).toEqual([])
   })
 
-  test('warns everyone once per mismatch, and the outvoted hand over', async () => {
+  test('warns the others once per mismatch, and the outvoted hand over', async () => {
     const { at, submit, start, settle, handovers } = await createCluster(
       double,
       push,
@@ -120,7 +57,7 @@ describe('the state check', () => {
     await submit('milk')
     await submit('eggs')
     expect(emitted).toEqual(
-      Array(3).fill(expect.stringContaining('(servers 1, 2 versus server 0)')),
+      Array(2).fill(expect.stringContaining('(servers 1, 2 versus server 0)')),
     )
     expect(new Set(handovers)).toEqual(new Set(['0 to 1']))
     expect(at(1).check.trustedSize).toBeNull()
@@ -128,11 +65,11 @@ describe('the state check', () => {
     // Its replay passes the old hashes.
     start(0, push)
     await settle()
-    expect(emitted).toHaveLength(3)
+    expect(emitted).toHaveLength(2)
     expect(at(1).check.trustedSize).toBeGreaterThan(0)
-    start(2, double)
+    start(2, double, { accept: true })
     await settle()
-    expect(emitted).toHaveLength(6)
+    expect(emitted).toHaveLength(5)
   })
 
   test('needs no word from a member that is down, and picks no side of a tie', async () => {
@@ -150,13 +87,13 @@ describe('the state check', () => {
   })
 
   test('a hash that was lost is sent again', async () => {
-    const { submit, settle, unheard } = await createCluster(push, push, double)
-    unheard.add(2)
+    const { submit, settle, unheard } = await createCluster(push, double)
+    unheard.add(1)
     await submit('milk')
-    expect(emitted).toEqual([expect.stringMatching(/^server 2: /)])
+    expect(emitted).toEqual([expect.stringMatching(/^server 1: /)])
     unheard.clear()
     await settle()
-    expect(emitted).toHaveLength(3)
+    expect(emitted).toHaveLength(2)
   })
 
   test('a mismatch outlasts the silence of the odd server', async () => {
@@ -170,7 +107,7 @@ describe('the state check', () => {
   test.each([
     [[1], /^server 1: .*differ.*changed outside/m],
     [[0, 1, 2], /^server 1: this server's state changed outside/m],
-  ])('notices a query that sorts on %j', async (ids, message) => {
+  ])('notices a timer that sorts on %j', async (ids, message) => {
     const { at, submit, settle } = await createCluster(push, push, push)
     for (const item of ['milk', 'eggs']) await submit(item)
     for (const id of ids) at(id).items.sort()
@@ -199,7 +136,7 @@ describe('the state check', () => {
   test('gives up on a large state, and tells only the log', async () => {
     const { at, start, submit, log } = await createCluster()
     await submit(Array(1000).fill(0))
-    start(0, push, 0)
+    start(0, push, { budgetMs: 0 })
     await submit('milk')
     expect(at(0).lines).toEqual([expect.stringContaining('giving up')])
     expect([log.length, emitted]).toEqual([2, []])
@@ -209,46 +146,23 @@ describe('the state check', () => {
 test('an error belongs only to the command that threw it', () => {
   const { store, events } = createServer(0, (_, text) => void (text as string).length)
   const errors: unknown[] = []
-  events.on('command', (_index, _ms, thrown) => errors.push(thrown))
+  events.on('command', (_index, _ms, failure) => errors.push(failure?.thrown))
   for (const text of [null, 'milk']) store.apply(toOperation(encode(text, '')), 1)
   expect(errors).toEqual([expect.any(TypeError), undefined])
 })
 
-describe('after a restart', () => {
-  function restart(size: number | null) {
-    const server = createServer()
-    const requestSnapshot = vi.fn()
-    const limits = { lastReplayedIndex: 10, budgetMs: 75, trustedSize: () => size }
-    watchCommands({ ...server, ...limits, requestSnapshot })
-    const run = (index: number, ms: number, thrown?: unknown) =>
-      server.events.emit('command', index, ms, thrown)
-    return { ...server, run, snapshots: () => requestSnapshot.mock.calls.length }
-  }
-
-  test.each([
-    [100, 1],
-    [null, 0],
-    [100_000, 0],
-  ])('slow commands on a state of size %s ask for %i snapshots', (size, count) => {
-    const { run, snapshots, events } = restart(size)
-    for (const index of [11, 12]) run(index, 300)
-    events.emit('snapshot')
-    run(13, 300)
-    expect(snapshots()).toBe(count)
-  })
-
-  test('only a replayed TypeError warns, once, and it delays snapshots', () => {
-    const { run, snapshots, lines } = restart(100)
-    run(1, 0, new Error('sold out'))
-    run(11, 0, new TypeError('live'))
-    expect([emitted.length, lines.length]).toEqual([0, 2])
-    for (const index of [2, 3]) run(index, 0, new TypeError('a \x1b[2Jtypo'))
-    run(12, 1000)
-    expect(emitted).toEqual([
-      expect.stringMatching(/entry 2.*"a ␛\[2Jtypo" at .*monitors.test.ts.*harmless/),
-    ])
-    expect(snapshots()).toBe(0)
-  })
+test.each([
+  [100, 1],
+  [null, 0],
+  [100_000, 0],
+])('slow commands on a state of size %s ask for %i snapshots', (size, count) => {
+  const { events } = createServer()
+  const requestSnapshot = vi.fn()
+  paceSnapshots({ events, budgetMs: 75, trustedSize: () => size, requestSnapshot })
+  for (const index of [11, 12]) events.emit('command', index, 300, null)
+  events.emit('snapshot')
+  events.emit('command', 13, 300, null)
+  expect(requestSnapshot).toHaveBeenCalledTimes(count)
 })
 
 describe('watch', () => {

@@ -16,6 +16,7 @@ import { CertificateAuthority } from '../../../part7/test/support/certificates.t
 import {
   ApplyError,
   NotDone,
+  type Replica,
   startReplica,
   UnknownOutcome,
 } from '../../src/replica/index.ts'
@@ -23,6 +24,9 @@ import { toServeOptions } from '../../src/replica/options.ts'
 import { planCluster } from './fixtures.ts'
 
 const POLLING = { timeout: 30_000 }
+
+type Counter = Replica<{ count: number }, number, number>
+type Work = (replica: Counter) => Promise<unknown>
 
 const start: typeof startReplica = async (machine, options) => {
   const replica = await startReplica(machine, options)
@@ -242,25 +246,79 @@ test('a deleted log raises a warning, and snapshots wait until it is back', asyn
   expect((await snapshot('POST')).status).toBe(200)
 })
 
-test('an edited `apply` raises a warning on every replica, and watchers follow', async () => {
+test('an edit is refused after a clean stop, until it is accepted once', async () => {
   const warnings = spyOnWarnings()
-  const { at, options, ids } = await startCounters(3)
+  const { options, ids, http } = await planCluster(3)
+  const edited = { ...counter, apply: (state: { count: number }) => (state.count += 10) }
+  const run = async (machine: typeof counter, acceptState: boolean, work: Work) => {
+    const all = await Promise.all(
+      ids.map((id) => start(machine, { ...options(id), acceptState })),
+    )
+    await work(all[0] as Counter)
+    await Promise.all(all.map(({ stop }) => stop()))
+  }
+  const expectCount = (count: number) => async (replica: Counter) =>
+    expect(await replica.read((state) => state.count)).toBe(count)
+  await run(counter, false, (replica) => replica.submit(1))
+  await run(edited, false, async ({ read, submit, watch }) => {
+    const refusal = /state of server 0 is wrong.*replay differs.*`acceptState: true`/
+    await expectError(
+      read(() => 1),
+      refusal,
+      NotDone,
+    )
+    await expectError(submit(1), refusal, NotDone)
+    await expectError(
+      watch(() => 1)
+        [Symbol.asyncIterator]()
+        .next(),
+      refusal,
+      NotDone,
+    )
+    for (const request of ['GET snapshot', 'POST snapshot', 'GET ready']) {
+      const [method = '', path] = request.split(' ')
+      const response = await fetch(`http://${http(0)}/${path}`, { method })
+      expect([response.ok, await response.text()]).toEqual([
+        false,
+        expect.stringMatching(refusal),
+      ])
+    }
+    expect(warnings()).toContainEqual(expect.stringMatching(refusal))
+  })
+  await run(counter, false, expectCount(1))
+  await run(edited, true, expectCount(10))
+  await run(edited, false, expectCount(10))
+})
+
+test('a wrong leader gives no result, and watchers of healthy replicas follow', async () => {
+  const warnings = spyOnWarnings()
+  const { at, options, http } = await startCounters(3)
   const seen: number[] = []
   const watching = (async () => {
     for await (const count of at(0).watch(({ count }) => count)) seen.push(count)
   })()
   await expect.poll(() => seen, POLLING).toEqual([3])
-  await at(1).submit(1)
   await at(2).stop()
   expect(warnings()).toEqual([])
   const apply = (state: { count: number }) => (state.count += 10)
-  await start({ ...counter, apply }, options(2))
+  const wrong = await start({ ...counter, apply }, options(2))
+  await expectError(
+    wrong.read(() => 1),
+    /is wrong/,
+    NotDone,
+  )
+  const transfer = { method: 'POST', body: '{"to":2}' }
   await expect
-    .poll(() => warnings().sort(), POLLING)
-    .toEqual(ids.map((id) => expect.stringMatching(`${id}: .*differ.*versus server 2`)))
+    .poll(
+      async () => (await fetch(`http://${http(2)}/transfer`, transfer)).status,
+      POLLING,
+    )
+    .toBe(200)
+  expect(await at(1).submit(1)).toBe(4)
+  await expect.poll(() => seen, POLLING).toEqual([3, 4])
+  expect(warnings()).toEqual([expect.stringMatching(/server 2 is wrong/)])
   await at(0).stop()
   await watching
-  expect(seen).toEqual([3, 4])
 
   // A loop that retries for good leaves the event loop its turns.
   let hasRun = false
