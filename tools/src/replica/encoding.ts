@@ -5,14 +5,38 @@ import { NotDone } from '../../../part7/src/client.ts'
 import { MAX_VALUE_BYTES } from '../../../part7/src/kv.ts'
 import type { AnyMachine } from './machine.ts'
 import { findUnstorable } from './plain-data.ts'
+import { placeViews } from './visible-bytes.ts'
 
 const VERSION = '1:'
 
-/** @param name what the error calls the value. @throws TypeError */
+/**
+ * Everyone sees only the decoded copy of a command or a result, so its buffers can shrink.
+ * A state's can't: `apply` may use a view's `byteOffset` or the spare room in its buffer,
+ * and must find the same on a replica that has restored a snapshot.
+ */
+const TRIMMED = new Set(['command', 'result'])
+
+/** @param name what the value is, which an error also calls it. @throws TypeError */
 export function encode(value: unknown, name: string): string {
-  const problem = findUnstorable(value, name)
+  const objects = storableObjects(value, name)
+  const placements = placeViews(objects, TRIMMED.has(name) ? 'trim' : 'zero')
+  if (placements.size === 0) return VERSION + stringify(value)
+  const viewInfo = (view: Uint8Array) => {
+    const info = {
+      ...defaultStringifyOperations.viewInfo(view),
+      ...placements.get(view),
+    }
+    return { ...info, bufferByteLength: info.buffer.byteLength }
+  }
+  return VERSION + stringify(value, undefined, { operations: { viewInfo } })
+}
+
+/** @throws TypeError */
+function storableObjects(value: unknown, name: string): Set<object> {
+  const objects = new Set<object>()
+  const problem = findUnstorable(value, name, objects)
   if (problem) throw new TypeError(problem)
-  return VERSION + stringify(value)
+  return objects
 }
 
 export function decode(text: string): unknown {
@@ -25,10 +49,7 @@ export function decode(text: string): unknown {
 export function encodeCommand(command: unknown): string {
   let text: string
   try {
-    const objects = new Set<object>()
-    const problem = findUnstorable(command, 'command', objects)
-    if (problem) throw new TypeError(problem)
-    text = VERSION + stringify(command, undefined, trimmingViews(objects))
+    text = encode(command, 'command')
   } catch (error) {
     throw new NotDone((error as Error).message)
   }
@@ -40,26 +61,11 @@ export function encodeCommand(command: unknown): string {
   )
 }
 
-/**
- * devalue writes a view's whole buffer, which may be Node's pool of unrelated memory. We
- * copy the visible bytes, unless `apply` could tell because the buffer is shared.
- */
-function trimmingViews(objects: ReadonlySet<object>): Parameters<typeof stringify>[2] {
-  const users = new Map<object, number>()
-  for (const object of objects) {
-    if (!ArrayBuffer.isView(object) || objects.has(object.buffer)) continue
-    users.set(object.buffer, (users.get(object.buffer) ?? 0) + 1)
-  }
-  if (users.size === 0) return undefined
-  const viewInfo = (view: Uint8Array) =>
-    defaultStringifyOperations.viewInfo(
-      users.get(view.buffer) === 1 ? view.slice() : view,
-    )
-  return { operations: { viewInfo } }
-}
-
 /** Stored with the data. devalue is pinned, because the hash depends on its exact text. */
 export function machineId({ name, initial }: AnyMachine): string {
-  const hash = createHash('sha256').update(encode(initial, 'initial')).digest('hex')
+  storableObjects(initial, 'initial')
+  // Existing IDs cover the bytes that `encode` hides.
+  const text = VERSION + stringify(initial)
+  const hash = createHash('sha256').update(text).digest('hex')
   return `${encodeURIComponent(name)}:${hash.slice(0, 12)}`
 }

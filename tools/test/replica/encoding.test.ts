@@ -87,15 +87,70 @@ test.each(
   expect(() => encode({ x }, 'state')).toThrow(`state.x${message}`)
 })
 
-test('a command has only the bytes of a view, unless it shares the buffer', () => {
-  const { buffer } = Uint16Array.of(1, 2, 3, 4)
-  const [view, other] = [new Uint16Array(buffer, 2, 1), new Uint8Array(buffer, 4)]
-  const sizeIn = (text: string) => (decode(text) as [Uint16Array])[0].buffer.byteLength
-  expect(decode(encodeCommand([view, view]))).toEqual([view, view])
-  expect(sizeIn(encodeCommand([view, view]))).toBe(2)
-  expect(sizeIn(encodeCommand([view, other]))).toBe(8)
-  expect(sizeIn(encodeCommand([view, new Set([buffer])]))).toBe(8)
-  expect(sizeIn(encode([view], 'state'))).toBe(8)
+const VIEW_TYPES = [Uint8Array, Int16Array, Uint32Array, BigInt64Array]
+const bytesOf = (view: ArrayBufferView) =>
+  new Uint8Array(view.buffer, view.byteOffset, view.byteLength)
+
+test.each(['command', 'result', 'state', 'initial'])(
+  'an encoded %s has only the bytes that its views show, and they overlap as before',
+  (name) => {
+    const shape = fc.tuple(fc.constantFrom(...VIEW_TYPES), fc.nat(20), fc.nat(5))
+    const check = fc.property(fc.array(shape, { minLength: 1 }), (shapes) => {
+      // Every byte is different, and none is zero.
+      const { buffer } = Uint8Array.from({ length: 201 }, (_, i) => i + 1)
+      const views = shapes.map(
+        ([View, start, length]) =>
+          new View(buffer, start * View.BYTES_PER_ELEMENT, length),
+      )
+      const copies = decode(encode(views, name)) as typeof views
+      expect(copies).toEqual(views)
+      const [stored, ...others] = new Set(copies.map((copy) => copy.buffer))
+      expect(others).toEqual([])
+      const shown = new Set(views.flatMap((view) => [...bytesOf(view)]))
+      const bytes = [...new Uint8Array(stored as ArrayBuffer)]
+      expect(bytes.filter(Boolean)).toEqual([...shown].sort((a, b) => a - b))
+    })
+    fc.assert(check, seeded(50))
+  },
+)
+
+test('a command or a result leaves out the rest of a huge buffer', () => {
+  const buffer = new ArrayBuffer(1e6)
+  const views = [new Uint8Array(buffer, 999_000, 3), new Uint8Array(buffer, 5, 2)]
+  for (const text of [encodeCommand(views), encode(views, 'result')])
+    expect((decode(text) as [Uint8Array])[0].buffer.byteLength).toBe(5)
+})
+
+test.each(['state', 'initial'])("a view in the %s keeps its buffer's layout", (name) => {
+  const view = Uint16Array.of(1, 2, 3, 4).subarray(1, 2)
+  const copy = decode(encode(view, name)) as Uint16Array
+  expect(copy.byteOffset).toBe(2)
+  expect(new Uint16Array(copy.buffer)).toEqual(Uint16Array.of(0, 2, 0, 0))
+})
+
+test.each(['command', 'state'])(
+  'a buffer that is itself in a %s stays whole',
+  (name) => {
+    const view = Uint8Array.of(1, 2, 3).subarray(1, 2)
+    const value = [view, view.buffer, Uint8Array.of(4, 5).subarray(1)] as const
+    const [copy, buffer, other] = decode(encode(value, name)) as typeof value
+    expect(copy.buffer).toBe(buffer)
+    expect(new Uint8Array(buffer)).toEqual(Uint8Array.of(1, 2, 3))
+    expect(new Uint8Array(other.buffer)).not.toContain(4)
+  },
+)
+
+test('a command may have a view of shared memory', () => {
+  const view = new Uint8Array(new SharedArrayBuffer(2)).fill(7)
+  expect(decode(encodeCommand(view))).toEqual(Uint8Array.of(7, 7))
+})
+
+test('hidden bytes still count in a machine ID, and old text still has them', () => {
+  const initial = { view: Uint8Array.of(1, 2, 3).subarray(1, 2) }
+  expect(machineId({ ...counter, initial })).toBe('counter:28415be060df')
+  const text = '1:[["Uint8Array",1,1,1],["ArrayBuffer","AQID"]]'
+  const { buffer } = decode(text) as Uint8Array
+  expect(new Uint8Array(buffer)).toEqual(Uint8Array.of(1, 2, 3))
 })
 
 test('a hash ignores sharing and the order of fields, and nothing else', () => {
