@@ -16,6 +16,7 @@ import {
   toOperation,
   toOutcome,
 } from './machine-store.ts'
+import { withReadOnly } from './read-only.ts'
 
 export const STOPPED = 'this replica has stopped'
 
@@ -118,8 +119,11 @@ export function checkQuery(query: unknown, method: 'read' | 'watch'): void {
 
 /** @returns the encoded result. */
 export function runQuery<S>(query: Query<S, unknown>, state: S): string {
-  const result = query(state)
-  if (discardIfPromise(result)) throw new TypeError('a query must be synchronous')
+  const result = withReadOnly(state, (view) => {
+    const value = query(view)
+    if (discardIfPromise(value)) throw new TypeError('a query must be synchronous')
+    return value
+  })
   return encode(result, 'result')
 }
 
