@@ -191,7 +191,7 @@ export class MachineStore implements Store {
   restore({ value, version }: Pair): void {
     this.restoredSlices.push(value)
     if (version > 0) return
-    this.text = this.restoredSlices.splice(0).join('')
-    this.state = decode(this.text) as object
+    this.state = decode(this.restoredSlices.splice(0).join('')) as object
+    this.text = null
   }
 }

@@ -134,8 +134,8 @@ export class StateCheck {
   private hash(): StateHash | null {
     const { clock, budgetMs } = this.options
     const before = this.hasAppliedSince ? null : this.latest
-    if (before && (this.deadline !== null || this.isStopping)) return before
     if (this.deadline === null) clock.setTimeout(() => this.endTurn(), 0)
+    if (before && (this.deadline !== null || this.isStopping)) return before
     const startedAt = performance.now()
     const cpuBefore = process.cpuUsage()
     this.deadline ??= startedAt + budgetMs

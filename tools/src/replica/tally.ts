@@ -18,9 +18,11 @@ export function tally(
   memberIds: readonly number[],
 ): Tally {
   const hasNaN = reports.some(({ hash, canonical = hash }) => canonical !== hash)
-  // Without `canonical`, a report may differ only in the bits of a NaN.
-  const votes = reports.filter(({ canonical }) => canonical !== undefined || !hasNaN)
-  const stateOf = ({ hash, canonical = hash }: HashReport) => canonical
+  // Without `canonical`, an unfamiliar hash may differ only in the bits of a NaN.
+  const stateOf = ({ hash }: HashReport) =>
+    reports.find((each) => each.hash === hash && each.canonical)?.canonical ??
+    (hasNaN ? undefined : hash)
+  const votes = reports.filter(stateOf)
   const groups = [...new Set(votes.map(stateOf))]
     .map((state) => votes.filter((vote) => stateOf(vote) === state))
     .sort((a, b) => b.length - a.length)

@@ -59,7 +59,7 @@ export class Trust extends EventEmitter<{
     if (this.isTrusted) return null
     return (
       this.whyNoResults() ??
-      `server ${this.id} takes no snapshots or backups until another server confirms ` +
+      'this server takes no snapshots or backups until another one confirms ' +
         `its state: ${this.doubt}. ${WAY_OUT}`
     )
   }

@@ -246,49 +246,55 @@ test('a deleted log raises a warning, and snapshots wait until it is back', asyn
   expect((await snapshot('POST')).status).toBe(200)
 })
 
-test('an edit is refused after a clean stop, until it is accepted once', async () => {
-  const warnings = spyOnWarnings()
-  const { options, ids, http } = await planCluster(3)
-  const edited = { ...counter, apply: (state: { count: number }) => (state.count += 10) }
-  const run = async (machine: typeof counter, acceptState: boolean, work: Work) => {
-    const all = await Promise.all(
-      ids.map((id) => start(machine, { ...options(id), acceptState })),
-    )
-    await work(all[0] as Counter)
-    await Promise.all(all.map(({ stop }) => stop()))
-  }
-  const expectCount = (count: number) => async (replica: Counter) =>
-    expect(await replica.read((state) => state.count)).toBe(count)
-  await run(counter, false, (replica) => replica.submit(1))
-  await run(edited, false, async ({ read, submit, watch }) => {
-    const refusal = /state of server 0 is wrong.*replay differs.*`acceptState: true`/
-    await expectError(
-      read(() => 1),
-      refusal,
-      NotDone,
-    )
-    await expectError(submit(1), refusal, NotDone)
-    await expectError(
-      watch(() => 1)
-        [Symbol.asyncIterator]()
-        .next(),
-      refusal,
-      NotDone,
-    )
-    for (const request of ['GET snapshot', 'POST snapshot', 'GET ready']) {
-      const [method = '', path] = request.split(' ')
-      const response = await fetch(`http://${http(0)}/${path}`, { method })
-      expect([response.ok, await response.text()]).toEqual([
-        false,
-        expect.stringMatching(refusal),
-      ])
+test.each([1, 3])(
+  '%i replicas refuse an edit until it is accepted once',
+  async (size) => {
+    const warnings = spyOnWarnings()
+    const { options, ids, http } = await planCluster(size)
+    const edited = {
+      ...counter,
+      apply: (state: { count: number }) => (state.count += 10),
     }
-    expect(warnings()).toContainEqual(expect.stringMatching(refusal))
-  })
-  await run(counter, false, expectCount(1))
-  await run(edited, true, expectCount(10))
-  await run(edited, false, expectCount(10))
-})
+    const run = async (machine: typeof counter, acceptState: boolean, work: Work) => {
+      const all = await Promise.all(
+        ids.map((id) => start(machine, { ...options(id), acceptState })),
+      )
+      await work(all[0] as Counter)
+      await Promise.all(all.map(({ stop }) => stop()))
+    }
+    const expectCount = (count: number) => async (replica: Counter) =>
+      expect(await replica.read((state) => state.count)).toBe(count)
+    await run(counter, false, (replica) => replica.submit(1))
+    await run(edited, false, async ({ read, submit, watch }) => {
+      const refusal = /state of server 0 is wrong.*replay differs.*`acceptState: true`/
+      await expectError(
+        read(() => 1),
+        refusal,
+        NotDone,
+      )
+      await expectError(submit(1), refusal, NotDone)
+      await expectError(
+        watch(() => 1)
+          [Symbol.asyncIterator]()
+          .next(),
+        refusal,
+        NotDone,
+      )
+      for (const request of ['GET snapshot', 'POST snapshot', 'GET ready']) {
+        const [method = '', path] = request.split(' ')
+        const response = await fetch(`http://${http(0)}/${path}`, { method })
+        expect([response.ok, await response.text()]).toEqual([
+          false,
+          expect.stringMatching(refusal),
+        ])
+      }
+      expect(warnings()).toContainEqual(expect.stringMatching(refusal))
+    })
+    await run(counter, false, expectCount(1))
+    await run(edited, true, expectCount(10))
+    await run(edited, false, expectCount(10))
+  },
+)
 
 test('a wrong leader gives no result, and watchers of healthy replicas follow', async () => {
   const warnings = spyOnWarnings()

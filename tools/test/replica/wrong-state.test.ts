@@ -7,6 +7,7 @@ import { seeded } from '../../src/harness/index.ts'
 import { hashState } from '../../src/replica/hash.ts'
 import { toCheckOperation } from '../../src/replica/machine-store.ts'
 import { OutcomeRecord } from '../../src/replica/outcome-record.ts'
+import { tally } from '../../src/replica/tally.ts'
 import { tempDir } from './fixtures.ts'
 import { type Apply, createCluster, type List, push } from './shared-log.ts'
 
@@ -203,6 +204,10 @@ test('a NaN’s bits raise no alarm, even against a hash without `canonical`', a
     cluster.commit(toCheckOperation({ report: { check, server, hash } }))
   cluster.start(0, a as Apply)
   expect(cluster.verdicts()).toEqual(['ok'])
+  // The same bits still count as agreement.
+  const own = { ...hashState(cluster.at(0).store.state, Infinity), check, server: 0 }
+  const reports = [own, { check, server: 1, hash: own.hash }, { check, server: 2, hash }]
+  expect(tally(reports as never, 0, IDS).sides).toEqual([[0, 1]])
   // A NaN in place of a number is still a difference.
   const canonicalOf = (...values: number[]) =>
     hashState(Float64Array.from(values), Infinity)?.canonical
