@@ -9,6 +9,7 @@ import { areAllLoopback, isLoopback, parseMembers } from './members.ts'
 import {
   collectValues,
   LOCAL_CLUSTER,
+  parseOrigin,
   parseSeconds,
   parseTimeoutRange,
   parseWholeNumber,
@@ -55,7 +56,7 @@ export function addServeCommand(program: Command): void {
     .option(
       '--allow-origin <origin>',
       'allow requests from this web origin',
-      collectValues,
+      (text, previous: readonly string[]) => [...previous, parseOrigin(text)],
       [],
     )
     .option('--allow-host <host>', 'accept this additional Host name', collectValues, [])

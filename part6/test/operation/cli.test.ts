@@ -176,6 +176,7 @@ test('invalid usage exits with 2 and a one-line explanation', async () => {
     [['serve', '--id', '0', '--cluster', '0=10.0.0.1:1/2'], '--insecure'],
     [['serve', '--id', '1', '--cluster', '0=127.0.0.1:1/2'], 'has no server 1'],
     [['serve', '--id', '0', '--election-timeout', '20-40'], 'It must start at 100'],
+    [['serve', '--id', '0', '--allow-origin', 'null'], 'It must be SCHEME://HOST'],
   ] as const
   for (const [args, message] of cases) {
     const { code, output, errors } = await run(...args)

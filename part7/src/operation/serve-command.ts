@@ -19,6 +19,7 @@ import {
 import {
   collectAddresses,
   collectValues,
+  parseOrigin,
   parseSeconds,
   parseTimeoutRange,
   parseWholeNumber,
@@ -60,7 +61,7 @@ export function addServeCommand(program: Command): void {
     .option(
       '--allow-origin <origin>',
       'allow requests from this web origin',
-      collectValues,
+      (text, previous: readonly string[]) => [...previous, parseOrigin(text)],
       [],
     )
     .option('--allow-host <host>', 'accept this additional Host name', collectValues, [])

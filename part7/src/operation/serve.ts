@@ -391,6 +391,7 @@ export class KeyValueServer {
           return self.hosts
         },
         origins: allowOrigins,
+        ...(embedding && { originSetting: '`allowOrigin`' }),
       },
       ...(tls && { tokens: () => tls.secrets.tokens, credentials: () => tls.secrets }),
       ...(embedding && { reservedFor: () => this.identity.cluster }),

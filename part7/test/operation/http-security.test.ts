@@ -1,6 +1,7 @@
 // @module-tag real-time
 /** Host and Origin checks, CORS and authentication over HTTP. */
 import { expect, test } from 'vitest'
+import { parseOrigin } from '../../src/operation/options.ts'
 import { HttpFixture, headers, readError } from '../support/http-fixture.ts'
 
 test('an unknown Host is rejected, to prevent DNS rebinding', async () => {
@@ -34,7 +35,17 @@ test('an unknown Host is rejected, to prevent DNS rebinding', async () => {
 
 test('requests from other origins are rejected unless they are allowed', async () => {
   const server = new HttpFixture()
-  for (const origin of ['http://evil.example', 'null', 'http://localhost.evil:1']) {
+  for (const origin of [
+    'http://evil.example',
+    'null',
+    'http://localhost.evil:1',
+    // The server itself is http://localhost:8000.
+    'http://localhost:5173',
+    'https://localhost:8000',
+    'http://127.0.0.1:8000',
+    'http://10.0.0.1:8001',
+    'http://page.example:2',
+  ]) {
     for (const [method, path] of [
       ['POST', '/block'],
       ['PUT', '/kv/x'],
@@ -50,18 +61,34 @@ test('requests from other origins are rejected unless they are allowed', async (
   }
   expect(server.isBlocked).toBe(false)
   expect(server.entriesAdded).toBe(0)
-  for (const origin of [
-    'http://localhost:5173',
-    'http://127.0.0.1:1',
-    'http://10.0.0.1:8001',
-    'http://page.example:1',
+  const origin = 'http://page.example:1'
+  const response = await server.request('PUT', '/kv/x', headers(['origin', origin]))
+  expect(response.status).toBe(200)
+  expect(response.headers.get('access-control-allow-origin')).toBe(origin)
+  expect(response.headers.get('access-control-expose-headers')).toContain('ETag')
+  expect(response.headers.get('vary')).toBe('Origin')
+})
+
+test('same-origin requests are accepted, also through a TLS proxy', async () => {
+  const server = new HttpFixture()
+  for (const pageHeaders of [
+    headers(['origin', 'http://localhost:8000']),
+    headers(
+      ['origin', 'https://node-0'],
+      ['host', 'node-0'],
+      ['sec-fetch-site', 'same-origin'],
+    ),
   ]) {
-    const response = await server.request('PUT', '/kv/x', headers(['origin', origin]))
-    expect(response.status).toBe(200)
-    expect(response.headers.get('access-control-allow-origin')).toBe(origin)
-    expect(response.headers.get('access-control-expose-headers')).toContain('ETag')
-    expect(response.headers.get('vary')).toBe('Origin')
+    expect((await server.request('PUT', '/kv/x', pageHeaders)).status).toBe(200)
   }
+})
+
+test('--allow-origin takes one origin, and spells it as a browser does', () => {
+  expect(parseOrigin('http://LocalHost:5173/')).toBe('http://localhost:5173')
+  expect(parseOrigin('https://[::1]:443')).toBe('https://[::1]')
+  expect(parseOrigin('chrome-extension://abc')).toBe('chrome-extension://abc')
+  for (const text of ['null', '*', 'http://*.a', 'a:1', 'http://a/b', 'http://a:b'])
+    expect(() => parseOrigin(text)).toThrow('It must be SCHEME://HOST')
 })
 
 test('other sites may link to the server, but not embed it as an image or frame', async () => {
@@ -83,11 +110,11 @@ test('other sites may link to the server, but not embed it as an image or frame'
   }
   expect((await requestWith('same-origin', 'no-cors', 'image')).status).toBe(200)
   expect((await requestWith('none', 'navigate', 'document')).status).toBe(200)
-  const localPageHeaders = headers(
-    ['origin', 'http://localhost:1'],
+  const allowedPageHeaders = headers(
+    ['origin', 'http://page.example:1'],
     ['sec-fetch-site', 'same-site'],
   )
-  expect((await server.request('GET', '/status', localPageHeaders)).status).toBe(200)
+  expect((await server.request('GET', '/status', allowedPageHeaders)).status).toBe(200)
 })
 
 test('authentication comes before the Host check, and allowed origins see the 401', async () => {

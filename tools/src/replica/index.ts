@@ -65,6 +65,8 @@ export async function startReplica<S extends object, C, R>(
     readonly insecure?: boolean | undefined
     /** For one run: serves from this state, even if the checks find it wrong. */
     readonly acceptState?: boolean | undefined
+    /** The web origins whose pages may use the HTTP API, as `serve --allow-origin`. */
+    readonly allowOrigin?: string | readonly string[] | undefined
     /** Receives role changes, warnings and errors. */
     readonly log?: ((line: string) => void) | undefined
   },

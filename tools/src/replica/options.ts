@@ -7,7 +7,10 @@ import {
   isLoopback,
   parseMembers,
 } from '../../../part7/src/operation/members.ts'
-import { MIN_ELECTION_TIMEOUT_MS } from '../../../part7/src/operation/options.ts'
+import {
+  MIN_ELECTION_TIMEOUT_MS,
+  parseOrigin,
+} from '../../../part7/src/operation/options.ts'
 import { escapeControls } from '../../../part7/src/operation/print.ts'
 import type { ServeOptions } from '../../../part7/src/operation/serve.ts'
 import { readSecrets } from '../../../part7/src/operation/tls.ts'
@@ -19,7 +22,6 @@ import { kindOf } from './plain-data.ts'
 const FIXED_OPTIONS = {
   join: [],
   timeoutMs: 5_000,
-  allowOrigins: [],
   maxConnections: 10_000,
   lease: false,
 }
@@ -41,6 +43,9 @@ const SCHEMA = z.strictObject({
   tls: z.strictObject({ ca: path, cert: path, key: path }).optional(),
   insecure: z.boolean().default(false),
   acceptState: z.boolean().default(false),
+  allowOrigin: z
+    .union([text, z.array(text)], 'expected an origin, or an array of origins')
+    .default([]),
   log: callback.optional(),
 })
 
@@ -48,8 +53,9 @@ const SCHEMA = z.strictObject({
 export function toServeOptions(
   options: unknown,
 ): ServeOptions & { acceptState: boolean } {
-  const { id, cluster, data, electionTimeout, listen, tls, insecure, acceptState, log } =
+  const { id, cluster, data, electionTimeout, listen, tls, insecure, ...rest } =
     parseOptions(SCHEMA, options)
+  const { acceptState, allowOrigin, log } = rest
   const members = forOption('cluster', () => parseMembers(cluster))
   if (!members.some((member) => member.id === id))
     throw new TypeError(`\`cluster\` has no server ${id}; add it, or correct \`id\``)
@@ -74,6 +80,7 @@ export function toServeOptions(
     folder: resolve(data),
     insecure,
     acceptState,
+    allowOrigins: forOption('allowOrigin', () => [allowOrigin].flat().map(parseOrigin)),
     logger: createLogger(log),
     ...(files && { tls: files }),
     ...(listen && { listen }),

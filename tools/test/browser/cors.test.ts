@@ -16,14 +16,10 @@ pageTest.each(['part4', 'part5', 'part6', 'part7'])(
     await once(site.listen(0, '127.0.0.1'), 'listening')
     onTestFinished(() => void site.close())
     const { port } = site.address() as AddressInfo
-    // Loopback origins are always allowed, so the pages need other names.
-    const browser = await launchBrowser(
-      '--host-resolver-rules=MAP *.test 127.0.0.1',
-      '--no-proxy-server',
-    )
+    const browser = await launchBrowser('--no-proxy-server')
     onTestFinished(() => browser.close())
     const page = await browser.newPage()
-    const origin = `http://allowed.test:${port}`
+    const origin = `http://localhost:${port}`
     await page.goto(origin)
     const { follower } = await startHttpCluster(part, 3, { allowOrigins: [origin] })
     const send = (method: string, body: string | null, headers = {}) =>
@@ -42,7 +38,7 @@ pageTest.each(['part4', 'part5', 'part6', 'part7'])(
       expect((await send('PUT', 'x', { 'If-None-Match': '*' })).status).toBe(412)
       expect(await send('GET', null)).toEqual({ status: 200, etag, text: 'é' })
     }, 15_000)
-    await page.goto(`http://other.test:${port}`)
+    await page.goto(`http://127.0.0.1:${port}`)
     await expect(send('GET', null)).rejects.toThrow('Failed to fetch')
   },
   120_000,

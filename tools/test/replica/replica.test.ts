@@ -78,6 +78,8 @@ test.each([
   [{}, { id: 7 }, /`cluster` has no server 7/],
   [{}, { cluster: 'localhost' }, /`cluster`.*ID=HOST/],
   [{}, { electionTimeout: [300, 150] }, /`electionTimeout`/],
+  [{}, { allowOrigin: ['localhost:5173'] }, /`allowOrigin`.*SCHEME:/],
+  [{}, { allowOrigin: true }, /`allowOrigin`: expected an origin/],
   [{}, { listen: '0.0.0.0' }, /`tls`.*`insecure/],
   [{}, { tls: { ca: 'none', cert: 'none', key: 'none' } }, /`tls`: none cannot be read/],
 ])('rejects the machine %o with the options %o', async (machine, options, message) => {
@@ -89,6 +91,17 @@ test.each([
     ),
     message,
   )
+})
+
+test('a web page needs `allowOrigin`, even on localhost', async () => {
+  const { options, http } = await planCluster(1)
+  await start(counter, { ...options(0), allowOrigin: 'http://localhost:5173/' })
+  const fetchFrom = (origin: string) =>
+    fetch(`http://${http(0)}/status`, { headers: { origin } })
+  expect((await fetchFrom('http://localhost:5173')).status).toBe(200)
+  const rejected = await fetchFrom('http://localhost:5174')
+  expect(rejected.status).toBe(403)
+  expect(await rejected.text()).toContain('with `allowOrigin`')
 })
 
 test('a directory opens only for its own server and machine, and loses nothing', async () => {
