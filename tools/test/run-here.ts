@@ -59,18 +59,21 @@ export async function runHere(
 }
 
 /** Buffers a stream's output instead of writing it. */
-function capture(stream: NodeJS.WriteStream) {
-  const { write } = stream
+function capture(stream: NodeJS.WriteStream & { fd: number | undefined }) {
+  const { write, fd } = stream
   const listeners = stream.listeners('error')
   const captured = {
     text: '',
     restore() {
       stream.write = write
+      stream.fd = fd
       for (const listener of stream.listeners('error')) {
         if (!listeners.includes(listener)) stream.off('error', listener as () => void)
       }
     },
   }
+  // A command could write to the descriptor directly.
+  stream.fd = undefined
   stream.write = (text: string | Uint8Array) => {
     captured.text += text
     return true

@@ -8,7 +8,7 @@ import {
   requestFromServer,
 } from './ask.ts'
 import { defineClientCommand } from './command-options.ts'
-import { printLine } from './print.ts'
+import { printDone, printLine } from './print.ts'
 
 export function addAdminCommands(program: Command): void {
   defineClientCommand(
@@ -55,13 +55,13 @@ export function addAdminCommands(program: Command): void {
       options,
     )
     const text = `${options.server[0]} has a snapshot up to entry ${lastIncludedIndex}`
-    printLine(options.json ? response : text)
+    printDone(options.json ? response : text)
   })
 
   defineClientCommand(program, 'block', 'isolate a server from its peers').action(
     async (options: ClientCommandOptions) => {
       const response = await requestFromServer(options, 'POST', '/block')
-      printLine(
+      printDone(
         options.json ? response : `${options.server[0]} is isolated from its peers`,
       )
     },
@@ -70,7 +70,7 @@ export function addAdminCommands(program: Command): void {
   defineClientCommand(program, 'unblock', 'reconnect a server to its peers').action(
     async (options: ClientCommandOptions) => {
       const response = await requestFromServer(options, 'POST', '/unblock')
-      printLine(
+      printDone(
         options.json ? response : `${options.server[0]} is reconnected to its peers`,
       )
     },

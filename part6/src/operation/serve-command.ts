@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import type { Command } from 'commander'
 import { formatChange } from './ask.ts'
 import { PART } from './command-options.ts'
-import { UsageError } from './errors.ts'
+import { reportCliError, UsageError } from './errors.ts'
 import { areAllLoopback, isLoopback, parseMembers } from './members.ts'
 import {
   collectValues,
@@ -109,9 +109,15 @@ async function serve(options: ServeCommandOptions): Promise<void> {
     ...(listen !== undefined && { listen }),
     lease: options.lease,
     ...(electionTimeout && { timing: { electionTimeout } }),
-    ...(options.print && {
-      onApply: (change: AppliedChange) => printLine(formatChange(change)),
-    }),
+    ...(options.print && { onApply: printChange }),
   }
   await runServer(serveOptions, options.json)
+}
+
+function printChange(change: AppliedChange): void {
+  try {
+    printLine(formatChange(change))
+  } catch (error) {
+    process.exit(reportCliError(error))
+  }
 }

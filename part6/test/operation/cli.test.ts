@@ -1,7 +1,7 @@
 // @module-tag slow
 // @module-tag real-time
 /** The CLI's output and exit codes. */
-import { mkdirSync } from 'node:fs'
+import { mkdirSync, readFileSync } from 'node:fs'
 import { createServer, type Server } from 'node:http'
 import { type AddressInfo, connect } from 'node:net'
 import { join } from 'node:path'
@@ -244,6 +244,35 @@ test('list prints pairs in key order', async () => {
   expect((await runOnLeader('list', 'list/', '--limit', '1')).output).toBe('list/a\t1\n')
   const json = (await runOnLeader('list', 'list/a', '--json')).output
   expect(JSON.parse(json)).toMatchObject({ key: 'list/a', value: '1' })
+})
+
+test('a full disk fails a read, but not a write that took effect', async () => {
+  const file = `${cluster.dataDir(0)}.out`
+  const serverArgs = ['--server', await followerAddress(), ...LONG_TIMEOUT]
+  const runWith = (redirects: string, ...args: readonly string[]) =>
+    new CliProcess([...args, ...serverArgs], 1, redirects).ended
+  const value = 'x'.repeat(2_000)
+  await runOnLeader('put', 'full', value)
+  // The file takes the first KiB without an error, and is full from then on.
+  expect(await runWith(`>'${file}'`, 'get', 'full', '--raw')).toMatchObject({
+    code: 1,
+    errors: expect.stringMatching(/^error: the output is incomplete \(EFBIG.*\n$/m),
+  })
+  expect(readFileSync(file, 'utf8')).toBe(value.slice(0, 1_024))
+  const exits = await Promise.all([
+    runWith(`>>'${file}'`, 'append', 'full', 'y'),
+    // The redirect to the leader is reported on stderr.
+    runWith(`>>'${file}' 2>&1`, 'append', 'full', 'y'),
+    runWith(`>>'${file}'`, 'put', 'full', 'z', '--if-absent', '--json'),
+    runWith('> >(true)', 'get', 'full'),
+  ])
+  expect(exits).toMatchObject([
+    { code: 0, errors: expect.stringContaining('done: the operation took effect') },
+    { code: 0 },
+    { code: 1, errors: expect.stringContaining('not done: condition failed') },
+    { code: 0, errors: expect.not.stringContaining('error') },
+  ])
+  expect((await runOnLeader('get', 'full', '--raw')).output).toBe(`${value}yy`)
 })
 
 test('control characters are escaped in a terminal and preserved in a pipe', async () => {

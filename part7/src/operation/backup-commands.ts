@@ -11,7 +11,7 @@ import {
 } from './command-options.ts'
 import { UsageError } from './errors.ts'
 import type { Member } from './members.ts'
-import { printLine } from './print.ts'
+import { printDone } from './print.ts'
 import { readSecrets } from './tls.ts'
 import { HttpTransport } from './transport.ts'
 
@@ -29,7 +29,7 @@ export function addBackupCommands(program: Command): void {
         () => transport.close(),
       )
       const text = `saved ${file} with entries up to ${lastIndex}`
-      printLine(json ? JSON.stringify({ file, lastIndex }) : text)
+      printDone(json ? JSON.stringify({ file, lastIndex }) : text)
     },
   )
 
@@ -61,7 +61,7 @@ export function addBackupCommands(program: Command): void {
           file ?? null,
         )
         const { cluster, lastIndex } = restored
-        printLine(
+        printDone(
           options.json
             ? JSON.stringify(restored)
             : `restored server ${id} as new cluster ${cluster} at entry ${lastIndex}; ` +

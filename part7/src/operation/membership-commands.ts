@@ -6,7 +6,7 @@ import { UsageError } from './errors.ts'
 import { formatMember, type Member, parseMember } from './members.ts'
 import type { MembershipView } from './membership.ts'
 import { parseWholeNumber } from './options.ts'
-import { printError, printLine } from './print.ts'
+import { printDone, printError, printLine } from './print.ts'
 
 type ChangeOptions = ClientCommandOptions & { readonly force?: boolean }
 const FORCE_HELP = 'make the change even if it leaves no responsive quorum'
@@ -16,7 +16,7 @@ export function addMembershipCommands(program: Command): void {
   defineClientCommand(program, 'members', 'print the members of the cluster').action(
     async (options: ClientCommandOptions) => {
       const view = await withAdmin(options, (admin) => admin.members())
-      printMembers(view, options)
+      printLine(formatMembers(view, options))
     },
   )
 
@@ -29,7 +29,7 @@ export function addMembershipCommands(program: Command): void {
     .action(async (text: string, options: ChangeOptions) => {
       const member = parseMember(text)
       const view = await withAdmin(options, (admin) => admin.add(member, options.force))
-      printMembers(view, options)
+      printDone(formatMembers(view, options))
       await warnIfUnreachable(member, view, options)
     })
 
@@ -38,7 +38,7 @@ export function addMembershipCommands(program: Command): void {
     .action(async (text: string, options: ChangeOptions) => {
       const id = parseServerIdArgument(text)
       const view = await withAdmin(options, (admin) => admin.remove(id, options.force))
-      printMembers(view, options)
+      printDone(formatMembers(view, options))
     })
 
   defineMembershipCommand(program, 'transfer', 'transfer leadership to another server')
@@ -46,20 +46,20 @@ export function addMembershipCommands(program: Command): void {
     .action(async (options: ClientCommandOptions & { readonly to?: number }) => {
       const { to = null } = options
       const view = await withAdmin(options, (admin) => admin.transfer(to))
-      printLine(
+      printDone(
         options.json ? JSON.stringify(view) : `server ${view.leader} is the leader`,
       )
     })
 }
 
-/** Prints one server per line, in the format of `--cluster`. */
-function printMembers(view: MembershipView, { json }: ClientCommandOptions): void {
+/** One server per line, in the format of `--cluster`. */
+function formatMembers(view: MembershipView, { json }: ClientCommandOptions): string {
   const { members, learner, leader } = view
   const lines = members.map((member) => {
     return `${formatMember(member)}${member.id === leader ? ' (leader)' : ''}`
   })
   if (learner) lines.push(`${formatMember(learner)} (learner)`)
-  printLine(json ? JSON.stringify(view) : lines.join('\n'))
+  return json ? JSON.stringify(view) : lines.join('\n')
 }
 
 /** Catching up uses only the Raft port, so it succeeds even if the HTTP port is wrong. */

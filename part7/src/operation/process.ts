@@ -15,7 +15,6 @@ export async function runServer(
   options: Omit<ServeOptions, 'logger' | 'onRemoved'>,
   isJson: boolean,
 ): Promise<void> {
-  process.stderr.on('error', () => {}) // Its reader may be gone.
   // We report failures ourselves. The setting is global, so an embedded server leaves it.
   grpc.setLogVerbosity(grpc.logVerbosity.NONE)
   const logger = createLogger(isJson)

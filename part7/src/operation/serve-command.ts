@@ -8,7 +8,7 @@ import {
   type ServerLocationOptions,
   withTlsOptions,
 } from './command-options.ts'
-import { UsageError } from './errors.ts'
+import { reportCliError, UsageError } from './errors.ts'
 import {
   areAllLoopback,
   hostOf,
@@ -133,9 +133,15 @@ async function serve(options: ServeCommandOptions, command: Command): Promise<vo
     ...(listen !== undefined && { listen }),
     lease: options.lease,
     ...(electionTimeout && { timing: { electionTimeout } }),
-    ...(options.print && {
-      onApply: (change: AppliedChange) => printLine(formatChange(change)),
-    }),
+    ...(options.print && { onApply: printChange }),
   }
   await runServer(serveOptions, options.json)
+}
+
+function printChange(change: AppliedChange): void {
+  try {
+    printLine(formatChange(change))
+  } catch (error) {
+    process.exit(reportCliError(error))
+  }
 }

@@ -54,10 +54,14 @@ export class CliProcess {
   private stdoutText = ''
   private stderrText = ''
 
-  /** @param fileLimitKiB the maximum size of any file that it writes. */
-  constructor(args: readonly string[], fileLimitKiB?: number) {
+  /**
+   * @param fileLimitKiB the maximum size of any file that it writes.
+   * @param redirects in bash's syntax. They apply only along with a limit.
+   */
+  constructor(args: readonly string[], fileLimitKiB?: number, redirects = '') {
     const nodeCommand = [process.execPath, ...NODE_ARGS, ...args]
-    const ulimitPrefix = ['bash', '-c', `ulimit -f ${fileLimitKiB}; exec "$0" "$@"`]
+    const script = `ulimit -f ${fileLimitKiB}; exec "$0" "$@" ${redirects}`
+    const ulimitPrefix = ['bash', '-c', script]
     const [command = '', ...rest] =
       fileLimitKiB === undefined ? nodeCommand : [...ulimitPrefix, ...nodeCommand]
     // The limit would truncate the files in tsx's cache.
