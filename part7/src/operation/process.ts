@@ -44,7 +44,13 @@ export async function runServer(
       shutDown(0, () => server?.handOver() ?? Promise.resolve())
     })
   }
-  if (options.tls) process.on('SIGHUP', () => server?.renewSecrets())
+  // One reload at a time, so that older files can't replace newer ones.
+  let reloading = Promise.resolve()
+  if (options.tls) {
+    process.on('SIGHUP', () => {
+      reloading = reloading.then(() => server?.renewSecrets())
+    })
+  }
   const onRemoved = () => {
     logger.info('removed from the cluster; shutting down')
     shutDown(0)

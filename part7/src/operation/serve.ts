@@ -76,8 +76,9 @@ const MOVE_ADVICE = ', or in an existing cluster with --address and --join'
 /** Starts a server. @throws StartError */
 export async function startServer(options: ServeOptions): Promise<KeyValueServer> {
   const { folder, id, logger, embedding } = options
-  const server = await orStartError(() => {
+  const server = await orStartError(async () => {
     const tls = options.tls ? new ServerTls({ id, files: options.tls, logger }) : null
+    await tls?.verify()
     assertNoUnfinishedRestore(folder)
     new StoredIdentity(folder).mustRun(embedding?.machine)
     assertCompatibleDirectory(folder, 7)
@@ -178,7 +179,9 @@ export class KeyValueServer {
       clock,
       consensus,
       timeoutMs,
-      objection: (member) => checkTransportSecurity(member, options, tls),
+      objection: (member) =>
+        checkTransportSecurity(member, options, tls) ??
+        (tls && member.id !== id ? tls.whyNoPeers : null),
       checkAddress: (member) => checkNewAddress(network, consensus(), member),
       onTransfer: (heir) =>
         logger.info({ heir }, `is transferring leadership to ${heir}`),
@@ -242,6 +245,8 @@ export class KeyValueServer {
   /** Starts listening and participating in the cluster. @throws StartError */
   async start(): Promise<void> {
     const { id, logger, embedding, onRejected } = this.options
+    if (this.tls?.whyNoPeers && this.needsPeers)
+      throw new UsageError(this.tls.whyNoPeers)
     if (!onRejected) await this.bootstrap.checkRejection(this.localMember.own)
     const { raft, http } = this.localMember.own
     const { listen = hostOf(http) } = this.options
@@ -310,12 +315,12 @@ export class KeyValueServer {
   }
 
   /** Reloads certificates and tokens, and keeps the old ones if the new are invalid. */
-  renewSecrets(): void {
+  async renewSecrets(): Promise<void> {
     const { tls } = this
     const { logger } = this.options
     if (!tls) return
     try {
-      if (tls.renew()) {
+      if (await tls.renew(() => this.needsPeers)) {
         // The trusted CAs changed, so every connection must be verified again.
         this.raftServer.reconnect()
         this.http.closeIdleConnections()
@@ -443,6 +448,14 @@ export class KeyValueServer {
       logger.warn(problem)
       embedding?.onProblem('deleted log', problem)
     }
+  }
+
+  /** False for the only member of a cluster, unless it is joining or adding another. */
+  private get needsPeers(): boolean {
+    const { id, join } = this.options
+    const { members, learner } = this.membership.view()
+    const isAlone = members.length === 1 && members[0]?.id === id && learner === null
+    return !isAlone || join.length > 0 || this.membership.clients > 0
   }
 
   private get isBlocked(): boolean {
