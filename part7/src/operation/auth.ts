@@ -7,9 +7,18 @@ import { hasTrustedCertificate } from './tls.ts'
 const AUTH_HINT =
   'present a certificate signed by the CA, or send Authorization: Bearer TOKEN'
 
+/** Lets `restore`, which has no credentials, recognize a server of its own cluster. */
+export const CLUSTER_HEADER = 'cluster-hash'
+
+/** Tells a stranger nothing, although the ID of a replica's cluster names its machine. */
+export function hashClusterId(cluster: string | null): string {
+  return sha256(cluster ?? '').toString('hex')
+}
+
 /** Requires authentication for every request except the readiness check. */
 export function authenticate(
   tokens: () => readonly string[],
+  cluster: () => string | null,
   allowlist: OriginAllowlist,
   app: HttpApp,
 ): HttpApp {
@@ -24,7 +33,10 @@ export function authenticate(
     // A CORS preflight carries no token, and allowed origins may read the 401.
     return applyCors(allowlist, incoming, () => {
       const error = `authentication required; ${AUTH_HINT}`
-      return errorReply(401, error, { 'WWW-Authenticate': 'Bearer' })
+      return errorReply(401, error, {
+        'WWW-Authenticate': 'Bearer',
+        [CLUSTER_HEADER]: hashClusterId(cluster()),
+      })
     })
   }
 }

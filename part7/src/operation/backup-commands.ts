@@ -52,20 +52,23 @@ export function addBackupCommands(program: Command): void {
           command.getOptionValueSource('cluster') !== 'default'
         if (!listedMember && (hasExplicitAddress || !data))
           throw new UsageError(`the cluster has no server ${id}; give its --address`)
-        const { restore } = await import('./restore.ts')
+        const { readLoggedCluster, restore } = await import('./restore.ts')
+        const { assertStopped } = await import('./restore-check.ts')
         const folder = data ?? defaultDataDirectory(listedMember as Member)
         const explicitMember = hasExplicitAddress ? listedMember : undefined
+        if (file === undefined) await assertStopped(readLoggedCluster(id, folder))
         const restored = restore(
           { id, said: explicitMember, listed: listedMember },
           folder,
           file ?? null,
         )
-        const { cluster, lastIndex } = restored
+        const { cluster, lastIndex, oldFiles } = restored
         printDone(
           options.json
             ? JSON.stringify(restored)
             : `restored server ${id} as new cluster ${cluster} at entry ${lastIndex}; ` +
-                'other servers must join it with empty data directories',
+                'other servers must join it with empty data directories' +
+                (oldFiles ? `\nits old files are in ${oldFiles}` : ''),
         )
       },
     )

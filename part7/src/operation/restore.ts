@@ -23,6 +23,8 @@ import { StartError, UsageError } from './errors.ts'
 import { createDataDirectory, LOG_FILE } from './folder.ts'
 import { StoredIdentity } from './identity.ts'
 import { fromRaftMember, type Member, toRaftMember } from './members.ts'
+import type { LoggedCluster } from './restore-check.ts'
+import { keepOldFiles, latestOldFiles } from './restore-copy.ts'
 import { RestoreMarker } from './restore-marker.ts'
 
 export interface RestoreResult {
@@ -30,6 +32,8 @@ export interface RestoreResult {
   readonly cluster: string
   /** The index of the last restored entry, in the old cluster's log. */
   readonly lastIndex: number
+  /** If the directory was rewritten: the subdirectory with a copy of what it held. */
+  readonly oldFiles?: string | undefined
 }
 
 /** The first server of a restored cluster. */
@@ -61,6 +65,7 @@ const CHUNK_LENGTH = 1_000_000
 
 /**
  * Turns a stopped server into a new single-server cluster. If it fails, call it again.
+ * Without a file, first make sure that the cluster in `readLoggedCluster` has stopped.
  *
  * @param directory the data directory. It must be empty when restoring a backup, and
  * contain a log otherwise.
@@ -116,11 +121,32 @@ function restoreBackup(
   }
 }
 
-function restoreSurvivor(
-  seed: SeedServer,
-  directory: string,
-  now: () => number,
-): RestoreResult {
+/** @throws StartError */
+export function readLoggedCluster(id: number, directory: string): LoggedCluster {
+  try {
+    const { cluster } = checkSurvivor(id, directory)
+    const configurations = withStorage(directory, (storage) => {
+      const { log } = storage.load()
+      const snapshot = storage.openSnapshot()
+      snapshot?.close()
+      return [snapshot?.last.placed, ...log].flatMap((each) => each?.configuration ?? [])
+    })
+    // The last change may not have committed, so the members before it count too.
+    const members = configurations.slice(-2).flatMap(({ members }) => members)
+    const byAddress = new Map(members.map((member) => [member.address, member]))
+    // An interrupted restore may have replaced the directory's ID, but not the log's.
+    const storedId = new RestoreMarker(directory, 'log').isSet ? null : cluster
+    return {
+      id: storedId ?? configurations.at(-1)?.cluster,
+      members: [...byAddress.values()].map(fromRaftMember),
+    }
+  } catch (error) {
+    throw new StartError((error as Error).message)
+  }
+}
+
+/** Checks that the directory has this server's data, in a form that we can apply. */
+function checkSurvivor(id: number, directory: string): StoredIdentity {
   createDataDirectory(directory)
   new RestoreMarker(directory, 'backup').mustBeAbsent()
   if (!hasLog(directory)) {
@@ -136,7 +162,16 @@ function restoreSurvivor(
         'cannot apply; restore a backup into a new directory',
     )
   }
-  identity.mustBeOf(seed.id, true)
+  identity.mustBeOf(id, true)
+  return identity
+}
+
+function restoreSurvivor(
+  seed: SeedServer,
+  directory: string,
+  now: () => number,
+): RestoreResult {
+  const identity = checkSurvivor(seed.id, directory)
   const marker = new RestoreMarker(directory, 'log')
   const result = withStorage(directory, (storage) => {
     const oldCluster = replay(storage)
@@ -148,8 +183,9 @@ function restoreSurvivor(
     const writeCluster = planCluster(seed, oldCluster, now)
     // An interrupted restore may already have renumbered the log.
     const lastIndex = marker.lastIndex ?? oldCluster.lastIndex
+    const oldFiles = marker.isSet ? latestOldFiles(directory) : keepOldFiles(directory)
     marker.set(lastIndex)
-    return { cluster: writeCluster(storage, identity), lastIndex }
+    return { cluster: writeCluster(storage, identity), lastIndex, oldFiles }
   })
   marker.clear()
   return result

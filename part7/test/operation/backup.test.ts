@@ -123,6 +123,11 @@ test("one surviving server's data restores a cluster that has lost its quorum", 
     return output === 'blue\n' || null
   })
   await cluster.converged()
+  await cluster.program(0).kill()
+  expect(await run('restore', '--id', '0', '--data', cluster.dataDir(0))).toMatchObject({
+    code: 1,
+    errors: expect.stringContaining(`a server is running at ${cluster.address(2)}`),
+  })
   // The other two lose their disks, and a supervisor restarts them.
   for (const id of [0, 1]) {
     await cluster.program(id).kill()

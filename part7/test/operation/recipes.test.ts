@@ -153,16 +153,4 @@ describe('docs/running.md', () => {
       expect(run).toEqual({ succeeded: true, calls: [] })
     },
   )
-
-  test('copies a survivor before each restore rewrites it', () => {
-    const script = commandsUnder('Quorum loss')
-      .join('\n')
-      .replaceAll('data/', 'state/')
-      .replace(/\.\/raft\.sh.*/, 'echo restored >state/0/raft.log')
-    const volumes = new Volumes()
-    expect(volumes.run(script).succeeded).toBe(true)
-    volumes.fill()
-    volumes.run(script)
-    expect(volumes.lost).toEqual([])
-  })
 })

@@ -1,4 +1,5 @@
 /** What `restore` writes, and what it leaves behind when it is interrupted. */
+import { once } from 'node:events'
 import fs, {
   cpSync,
   mkdirSync,
@@ -7,15 +8,19 @@ import fs, {
   rmSync,
   writeFileSync,
 } from 'node:fs'
+import { createServer as createHttpServer } from 'node:http'
 import { syncBuiltinESMExports } from 'node:module'
+import { type AddressInfo, createServer, type Server } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pino } from 'pino'
-import { beforeEach, describe, expect, test } from 'vitest'
+import { beforeEach, describe, expect, onTestFinished, test } from 'vitest'
 import { Configurations } from '../../src/configuration.ts'
 import { StartError } from '../../src/operation/errors.ts'
+import { StoredIdentity } from '../../src/operation/identity.ts'
 import { parseMember, toRaftMember } from '../../src/operation/members.ts'
-import { restore } from '../../src/operation/restore.ts'
+import { readLoggedCluster, restore } from '../../src/operation/restore.ts'
+import { assertStopped } from '../../src/operation/restore-check.ts'
 import { startServer } from '../../src/operation/serve.ts'
 import { Sessions, toCommand } from '../../src/sessions.ts'
 import { FileStorage } from '../../src/storage.ts'
@@ -70,6 +75,11 @@ function readDirectory(directory: string) {
   storage.close()
   const pairs = [...machine.store.pairs()].map(({ key, version }) => `${key}@${version}`)
   return { log, pairs, ...snapshot?.last }
+}
+
+function expectSurvivorIn(directory = ''): void {
+  expect(readDirectory(directory)).toMatchObject({ index: 2, log: [{ term: 1 }] })
+  expect(new StoredIdentity(directory).cluster).toBe('old')
 }
 
 function serve(folder: string) {
@@ -137,7 +147,9 @@ describe.each([
       expect(() => restore(SEED_SERVER, directory, otherSource)).toThrow(StartError)
     } else if (file) expect(readdirSync(directory)).toEqual([])
     else expect(readDirectory(directory)).toMatchObject({ index: 2, log: [{ term: 1 }] })
-    expect(restore(SEED_SERVER, directory, file)).toMatchObject({ lastIndex })
+    const result = restore(SEED_SERVER, directory, file)
+    expect(result).toMatchObject({ lastIndex })
+    if (!file) expectSurvivorIn(result.oldFiles)
     expect(readDirectory(directory)).toMatchObject({ pairs, log: [] })
     return isMarked
   }
@@ -205,6 +217,64 @@ test('a finished restore is not overwritten by another', () => {
   expect(() => restore(SEED_SERVER, directory, file)).toThrow(
     "already has a server's data",
   )
+})
+
+test("each restore of a server's own data keeps the files that it replaces", () => {
+  const directory = writeSurvivor()
+  const first = restore(SEED_SERVER, directory, null)
+  const second = restore(SEED_SERVER, directory, null)
+  expectSurvivorIn(first.oldFiles)
+  expect(second.oldFiles).toBe(join(directory, 'before-restore-2'))
+  expect(readLoggedCluster(0, second.oldFiles ?? '').id).toBe(first.cluster)
+})
+
+describe('looking for running members', { tags: 'real-time' }, () => {
+  async function listen(server: Server | null): Promise<string> {
+    const listener = server ?? createServer()
+    await once(listener.listen(0, '127.0.0.1'), 'listening')
+    const { port } = listener.address() as AddressInfo
+    if (server) onTestFinished(() => void server.close())
+    else await once(listener.close(), 'close')
+    return `127.0.0.1:${port}`
+  }
+  const replying = (body: string) =>
+    createHttpServer((_, response) => response.end(body))
+  const silent = () => createServer((socket) => socket.on('error', () => {}).resume())
+  async function check(raft: Server | null, http: Server | null, timeoutMs?: number) {
+    const member = { id: 1, raft: await listen(raft), http: await listen(http) }
+    return assertStopped({ id: 'old', members: [member] }, timeoutMs)
+  }
+
+  test('asks the members from before and after the last change', () => {
+    const directory = writeSurvivor()
+    const other = parseMember('1=127.0.0.1:7001/8001')
+    const configuration = { ...OLD_CONFIG, members: [toRaftMember(other)] }
+    const storage = new FileStorage(join(directory, 'raft.log'))
+    storage.load()
+    storage.saveEntries(4, [{ term: 1, command: null, configuration }])
+    storage.sync()
+    storage.close()
+    expect(readLoggedCluster(0, directory)).toEqual({
+      id: 'old',
+      members: [SELF, other],
+    })
+  })
+
+  test('a running or frozen member stops the restore', async () => {
+    await expect(check(null, replying('{"cluster":"old"}'))).rejects.toThrow(
+      'is running',
+    )
+    await expect(check(silent(), silent(), 200)).rejects.toThrow('frozen')
+  })
+
+  test("another cluster or program at a member's address doesn't", async () => {
+    await check(null, null)
+    for (const body of ['{"cluster":"new"}', '{"cluster":null}', 'null', '<html>'])
+      await check(silent(), replying(body))
+    await check(null, silent(), 100)
+    const stalling = createHttpServer((_, response) => response.write('{'))
+    await check(null, stalling, 100)
+  })
 })
 
 describe('the first index of a restored cluster', () => {
