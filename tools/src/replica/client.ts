@@ -41,7 +41,19 @@ export class ReplicaClient<S, C, R> {
     this.client = new KeyValueClient({
       // It redirects the client to the leader, so there is nothing to discover.
       servers: ['this server'],
-      transport: { send: (...args) => transport.send(...args) },
+      transport: {
+        // A state can turn out to be wrong between two attempts at a command.
+        send(address, request, options) {
+          const reason = request === READ_BARRIER ? null : local.whyNoResults()
+          if (!reason) return transport.send(address, request, options)
+          return Promise.resolve({
+            outcome: 'not done',
+            reason,
+            leader: null,
+            isFinal: true,
+          })
+        },
+      },
       clock: realClock,
       random: Math.random,
     })
@@ -62,7 +74,8 @@ export class ReplicaClient<S, C, R> {
 
   /** Runs a query on the local state as it is. @returns the encoded result. */
   readonly readLocally = (query: Query<S, unknown>): string => {
-    this.assertNotWrong()
+    const reason = this.local.whyNoResults()
+    if (reason) throw new NotDone(reason)
     return runQuery(query, this.local.state())
   }
 
@@ -72,15 +85,9 @@ export class ReplicaClient<S, C, R> {
     return true
   }
 
-  private assertNotWrong(): void {
-    const reason = this.local.whyNoResults()
-    if (reason) throw new NotDone(reason)
-  }
-
   private async execute(command: C): Promise<R> {
     const { signal } = this.local
     signal.throwIfAborted()
-    this.assertNotWrong()
     const text = encodeCommand(command)
     const result = await this.commands
       .run(text.length, () => this.client.execute(toOperation(text), { signal }))

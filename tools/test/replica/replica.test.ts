@@ -280,12 +280,12 @@ test.each([1, 3])(
     await run(counter, false, (replica) => replica.submit(1))
     await run(edited, false, async ({ read, submit, watch }) => {
       const refusal = /state of server 0 is wrong.*replay differs.*`acceptState: true`/
+      await expectError(submit(1), refusal, NotDone)
       await expectError(
         read(() => 1),
         refusal,
         NotDone,
       )
-      await expectError(submit(1), refusal, NotDone)
       await expectError(
         watch(() => 1)
           [Symbol.asyncIterator]()
