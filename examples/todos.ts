@@ -1,5 +1,4 @@
 /** Three replicas of a to-do list. Adds the items that you pass, and prints each copy. */
-import { setTimeout as sleep } from 'node:timers/promises'
 import { type Machine, startReplica } from 'raft-tutorial/replica'
 
 const todos: Machine<{ items: string[] }, string, number> = {
@@ -18,7 +17,6 @@ for (const item of process.argv.slice(2)) {
   // A backup makes server 1 take a snapshot.
   await (await fetch('http://127.0.0.1:8111/snapshot')).text()
 }
-const lists = await Promise.all(replicas.map((each) => each.read(({ items }) => items)))
-await sleep(2_000) // The replicas compare their states in the background.
-console.log(...lists)
+const reads = replicas.map((each) => each.read(({ items }) => items))
+console.log(...(await Promise.all(reads.map((read) => read.catch(({ name }) => name)))))
 await Promise.all(replicas.map((each) => each.stop()))
