@@ -1,6 +1,7 @@
 /** Single-server tests for membership changes (thesis chapter 4). */
 import { expect, test } from 'vitest'
-import type { InstallSnapshotArgs } from '../src/messages.ts'
+import type { Change } from '../src/changes.ts'
+import type { InstallSnapshotArgs, Outcome } from '../src/messages.ts'
 import { MemoryStorage } from '../src/storage.ts'
 import {
   afterCrash,
@@ -227,7 +228,7 @@ test('a change can start only after the previous one commits (4.1)', () => {
   const firstOutcomes = requestChange(leader, { add: member(3) })
   const busyRejection = notDone('another membership change is in progress')
   expect(requestChange(leader, { add: member(4) })).toEqual(busyRejection)
-  expect(requestChange(leader, { remove: 1 })).toEqual(busyRejection)
+  expect(requestChange(leader, { remove: 1 })).toMatchObject([{ outcome: 'not done' }])
   leader.advance(HEARTBEAT_MS, 3)
   // The change is in effect but not yet committed.
   expect(membersNow()).toEqual([0, 1, 2, 3])
@@ -551,6 +552,124 @@ test('receiving snapshot chunks counts as learner progress (4.2.1)', () => {
   expect(outcomes).toEqual(notDone('server 3 has made no progress for 3000 ms'))
 })
 
+/** A leader that has sent its learner the first chunk of a snapshot. */
+function leaderSendingSnapshot(...lines: string[]) {
+  const stateMachine = { ...noOpStateMachine, snapshot: () => lines.values() }
+  const leader = leaderOf([0, 1, 2], { storage: new MemoryStorage(), stateMachine })
+  const { server, appends, chunks, advance: pass } = leader
+  const compact = () => {
+    for (let i = 0; i < 10; i += 1) server.submit('x'.repeat(500_000))
+    pass(HEARTBEAT_MS, 1, 2)
+    server.takeSnapshot()
+    pass(4 * HEARTBEAT_MS, 1, 2)
+  }
+  compact()
+  const outcomes = requestChange(leader, { add: member(3) })
+  pass(HEARTBEAT_MS, 1, 2)
+  const rejection = { success: false, conflictTerm: 0, conflictIndex: 1 }
+  takeRequestsTo(appends, [3])[0]?.reply({ term: 1, ...rejection })
+  /** The learner answers heartbeats, and stores the chunk in flight after `ms`. */
+  const deliverChunk = (ms: number) => {
+    for (let elapsedMs = 0; elapsedMs < ms; elapsedMs += HEARTBEAT_MS) {
+      pass(HEARTBEAT_MS, 1, 2)
+      for (const { reply } of takeRequestsTo(appends, [3]))
+        reply({ term: 1, success: true })
+    }
+    const chunk = takeRequestsTo(chunks, [3]).find(({ args }) => args.data !== '')
+    if (!chunk) throw new Error('no chunk is in flight')
+    const { offset, data, done } = chunk.args
+    chunk.reply({ term: 1, installed: done, received: offset + data.length })
+    return done
+  }
+  return { ...leader, outcomes, compact, deliverChunk }
+}
+
+/** A chunk that gets 6 s, and a time that is within that but over the usual 3 s. */
+const LONG_LINE = `${'x'.repeat(250_000)}\n`
+const LONG_CHUNK_MS = 5_000
+
+test.each([
+  ['is added', [1, 2, 3], DONE],
+  ['is dropped 3 s later if it falls silent', [1, 2], [{ outcome: 'not done' }]],
+])('a learner that installs a slow last chunk %s', (_, peerIds, expected) => {
+  const { deliverChunk, advance: pass, outcomes } = leaderSendingSnapshot(LONG_LINE)
+  expect(deliverChunk(LONG_CHUNK_MS), 'installed').toBe(true)
+  pass(HEARTBEAT_MS, 1, 2)
+  expect(outcomes).toEqual([])
+  pass(10 * MAX_TIMEOUT_MS, ...peerIds)
+  expect(outcomes).toMatchObject(expected)
+})
+
+test('each chunk of a second snapshot counts as learner progress', () => {
+  const leader = leaderSendingSnapshot(LONG_LINE, LONG_LINE)
+  const { deliverChunk, outcomes } = leader
+  leader.compact()
+  for (const isLast of [false, true, false, true]) {
+    expect(deliverChunk(LONG_CHUNK_MS)).toBe(isLast)
+    expect(outcomes).toEqual([])
+  }
+  leader.advance(MAX_TIMEOUT_MS, 1, 2, 3)
+  expect(outcomes).toEqual(DONE)
+})
+
+const FORCE = { force: true }
+const BUSY = 'another membership change is in progress'
+const CATCHING_UP = `${BUSY}: server 3 is catching up`
+
+test.each<[string, Change, number[]]>([
+  ['removal', { remove: 2 }, [0, 1, 3]],
+  ['move', { add: { id: 2, address: 'elsewhere' } }, [0, 1, 2, 3]],
+])('a forced %s cancels a catch-up, which can be retried', (_, change, members) => {
+  const leader = leaderWithLearner()
+  const { server, advance: pass, sentTo } = leader
+  const retries: Outcome[][] = []
+  server.changes.request({ add: member(3) }, () => {
+    retries.push(requestChange(leader, { add: member(3) }))
+  })
+  const outcomes = requestChange(leader, change, FORCE)
+  expect(leader.outcomes).toEqual(
+    notDone('a forced change to server 2 canceled the catch-up of server 3; try again'),
+  )
+  expect(retries).toEqual([notDone(BUSY)])
+  sentTo()
+  pass(HEARTBEAT_MS, 1)
+  expect(outcomes).toEqual(DONE)
+  expect(sentTo()).not.toContain(3)
+
+  const retry = requestChange(leader, { add: member(3) })
+  pass(2 * HEARTBEAT_MS, 1, 2, 3)
+  expect(retry).toEqual(DONE)
+  expect(leader.membersNow()).toEqual(members)
+})
+
+test.each<[string, Change, boolean, object[]]>([
+  [
+    'an unforced removal',
+    { remove: 2 },
+    false,
+    notDone(`${CATCHING_UP}; wait for it, or force this change to cancel that`),
+  ],
+  ['a forced change that is already in effect', { add: member(2) }, true, DONE],
+  ['a forced removal of an unknown server', { remove: 9 }, true, notDone(CATCHING_UP)],
+  ['a forced removal of the learner', { remove: 3 }, true, notDone(CATCHING_UP)],
+  ['a forced addition of another server', { add: member(4) }, true, notDone(BUSY)],
+  ['a forced retry of the addition', { add: member(3) }, true, []],
+])('%s leaves a catch-up alone', (_, change, force, expected) => {
+  const leader = leaderWithLearner()
+  expect(requestChange(leader, change, { force })).toEqual(expected)
+  leader.advance(2 * HEARTBEAT_MS, 1, 2, 3)
+  expect(leader.outcomes).toEqual(DONE)
+  expect(leader.membersNow()).toEqual([0, 1, 2, 3])
+})
+
+test('a change that waits for a learner is told first if it would leave no quorum', () => {
+  const leader = leaderWithLearner()
+  leader.advance(2 * MAX_TIMEOUT_MS, 1)
+  const [outcome] = requestChange(leader, { remove: 1 })
+  expect(outcome?.reason).toContain('would leave no responsive quorum')
+  expect(leader.outcomes).toEqual([])
+})
+
 test('a deposed leader abandons its learner', () => {
   const leader = leaderOf([0, 1, 2])
   const { server, clock, sentTo } = leader
@@ -576,7 +695,7 @@ test('an abandoned learner can be added again with an empty log (4.2.1)', () => 
   const { server, appends, runRound, advance: pass } = leader
   runRound(MAX_TIMEOUT_MS)
   expect(server.matchIndex.get(3)).toBe(1)
-  pass(10 * MAX_TIMEOUT_MS, 1, 2)
+  pass(10 * MAX_TIMEOUT_MS + HEARTBEAT_MS, 1, 2)
   expect(leader.outcomes).toHaveLength(1)
 
   const outcomes = requestChange(leader, { add: member(3) })

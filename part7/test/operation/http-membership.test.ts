@@ -325,7 +325,9 @@ test("a lone server can't be removed, and gives up on a learner that never start
   expect(view).toMatchObject({ learner: NEW_MEMBER, members: [{ id: 0 }] })
   const removal = await server.request('DELETE', '/members/0')
   expect(removal.status).toBe(503)
-  expect(await readError(removal)).toBe('another membership change is in progress')
+  expect(await readError(removal)).toBe(
+    'another membership change is in progress: server 3 is catching up',
+  )
   for (let i = 0; i < 400; i += 1) server.single.clock.advance(10)
   await pending
   const response = received as unknown as Response

@@ -168,9 +168,10 @@ export function leaderOf(
 export function requestChange(
   { server }: { server: ConsensusModule },
   change: Change,
+  { force = false } = {},
 ): Outcome[] {
   const outcomes: Outcome[] = []
-  server.changes.request(change, (outcome) => outcomes.push(outcome))
+  server.changes.request(change, (outcome) => outcomes.push(outcome), force)
   return outcomes
 }
 
