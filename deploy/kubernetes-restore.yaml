@@ -3,6 +3,8 @@ apiVersion: v1
 kind: Pod
 metadata:
   name: raft-restore
+  # Otherwise the NetworkPolicy would make a running server look stopped from here.
+  labels: { raft-client: "true" }
 spec:
   automountServiceAccountToken: false
   terminationGracePeriodSeconds: 0

@@ -27,6 +27,40 @@ spec:
   ports:
     - { name: http, port: 8000, targetPort: http }
 ---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: raft
+spec:
+  # The servers have no TLS or tokens, so whoever reaches them can read and write.
+  podSelector:
+    matchLabels: { app: raft }
+  policyTypes: [Ingress]
+  ingress:
+    # Peers use HTTP too, to join and to check each other's status.
+    - from:
+        - podSelector:
+            matchLabels: { app: raft }
+      ports: [{ port: 7000 }, { port: 8000 }]
+    # Clients. Another namespace needs the label too, or any pod could let itself in.
+    - from:
+        - podSelector:
+            matchLabels: { raft-client: "true" }
+        - namespaceSelector:
+            matchLabels: { raft-client: "true" }
+          podSelector:
+            matchLabels: { raft-client: "true" }
+      ports: [{ port: 8000 }]
+    # Prometheus, in this namespace or in monitoring.
+    - from:
+        - podSelector:
+            matchLabels: { app.kubernetes.io/name: prometheus }
+        - namespaceSelector:
+            matchLabels: { kubernetes.io/metadata.name: monitoring }
+          podSelector:
+            matchLabels: { app.kubernetes.io/name: prometheus }
+      ports: [{ port: 8000 }]
+---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

@@ -4,6 +4,7 @@ import { EventEmitter } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { parseAllDocuments } from 'yaml'
 import { areAllLoopback, parseMembers } from '../../src/operation/members.ts'
 import { createMetrics } from '../../src/operation/metrics.ts'
 import { withOriginCheck } from '../../src/operation/origin.ts'
@@ -87,4 +88,92 @@ test.each([
   const app = withOriginCheck({ hosts, origins: [] }, () => jsonReply(200, {}))
   const request = { headers: { host: `${name}:8000` } } as Incoming
   expect((await app(request, new EventEmitter())).status).toBe(status)
+})
+
+type Labels = Readonly<Record<string, string>>
+
+interface Selector {
+  readonly matchLabels: Labels
+}
+
+interface Policy {
+  readonly podSelector: Selector
+  readonly policyTypes: readonly string[]
+  readonly ingress: readonly {
+    readonly from?: readonly { podSelector?: Selector; namespaceSelector?: Selector }[]
+    readonly ports?: readonly { port: number }[]
+  }[]
+}
+
+function readResource(name: string, kind: string) {
+  return parseAllDocuments(readDeployFile(name))
+    .map((document) => document.toJS())
+    .find((resource) => resource.kind === kind)
+}
+
+function selects(selector: Selector | undefined, labels: Labels): boolean {
+  const required = Object.entries(selector?.matchLabels ?? {})
+  return required.every(([key, value]) => labels[key] === value)
+}
+
+const policy: Policy = readResource('kubernetes.yaml', 'NetworkPolicy').spec
+const serverPod = readResource('kubernetes.yaml', 'StatefulSet').spec.template
+const restorePod = readResource('kubernetes-restore.yaml', 'Pod')
+
+const namespaceCalled = (name: string) => ({ 'kubernetes.io/metadata.name': name })
+const OWN = namespaceCalled('shop')
+const OTHER = namespaceCalled('other')
+const MONITORING = namespaceCalled('monitoring')
+const SERVER: Labels = serverPod.metadata.labels
+const CLIENT = { 'raft-client': 'true' }
+const PROMETHEUS = { 'app.kubernetes.io/name': 'prometheus' }
+
+/** The names of the server's ports that a pod can reach, by the rules of Kubernetes. */
+function reachablePorts(pod: Labels, namespace: Labels): string[] {
+  const rules = policy.ingress.filter(
+    ({ from = [] }) =>
+      from.length === 0 ||
+      from.some(
+        ({ podSelector, namespaceSelector }) =>
+          selects(podSelector, pod) &&
+          (namespaceSelector
+            ? selects(namespaceSelector, namespace)
+            : namespace === OWN),
+      ),
+  )
+  const isOpen = (number: number) =>
+    rules.some(
+      ({ ports = [] }) =>
+        ports.length === 0 || ports.some(({ port }) => port === number),
+    )
+  const ports: { name: string; containerPort: number }[] =
+    serverPod.spec.containers[0].ports
+  return ports
+    .filter(({ containerPort }) => isOpen(containerPort))
+    .map(({ name }) => name)
+}
+
+test('the NetworkPolicy covers the servers, and leaves their DNS lookups alone', () => {
+  expect(policy.podSelector).toEqual({ matchLabels: SERVER })
+  expect(policy.policyTypes).toEqual(['Ingress'])
+})
+
+test.each<[string, string[], Labels, Labels]>([
+  ['a peer', ['raft', 'http'], SERVER, OWN],
+  ['a client', ['http'], CLIENT, OWN],
+  ['a client in a labeled namespace', ['http'], CLIENT, { ...OTHER, ...CLIENT }],
+  ['the restore pod', ['http'], restorePod.metadata.labels ?? {}, OWN],
+  ['Prometheus', ['http'], PROMETHEUS, OWN],
+  ['Prometheus in monitoring', ['http'], PROMETHEUS, MONITORING],
+  ['an unlabeled pod', [], {}, OWN],
+  ['an unlabeled pod in a labeled namespace', [], {}, { ...OTHER, ...CLIENT }],
+  ['an unlabeled pod in monitoring', [], {}, MONITORING],
+  [
+    'a pod elsewhere with every label',
+    [],
+    { ...SERVER, ...CLIENT, ...PROMETHEUS },
+    OTHER,
+  ],
+])('the NetworkPolicy lets %s reach the ports %j', (_, ports, pod, namespace) => {
+  expect(reachablePorts(pod, namespace)).toEqual(ports)
 })
