@@ -34,7 +34,7 @@ export function addMembershipCommands(program: Command): void {
     })
 
   defineMembershipCommand(program, 'remove-server <id>', 'remove a server permanently')
-    .option('--force', FORCE_HELP)
+    .option('--force', `${FORCE_HELP}, or cancels a learner's catch-up`)
     .action(async (text: string, options: ChangeOptions) => {
       const id = parseServerIdArgument(text)
       const view = await withAdmin(options, (admin) => admin.remove(id, options.force))
