@@ -3,7 +3,7 @@ import { encode } from '../../src/replica/encoding.ts'
 import { MachineStore, toOperation } from '../../src/replica/machine-store.ts'
 import { withStamp } from '../../src/replica/stamp.ts'
 
-const STAMP = '1700000000123_0f8fad5b-d9cb-469f-a165-70867728950e'
+const STAMP = 'loyw3v5n.1x2y3z4w5v'
 
 test('what a stamp yields never changes, since logs depend on it', () => {
   const read = () => [
@@ -18,8 +18,8 @@ test('what a stamp yields never changes, since logs depend on it', () => {
       1700000000123,
       1700000000123,
       1700000000000,
-      0.3162209819958085,
-      0.4653369664662944,
+      0.015364530264592058,
+      0.6890979985964107,
     ]
   `)
 })
