@@ -61,6 +61,7 @@ export class Monitors {
       file,
       snapshotIndex,
       lastLogIndex,
+      isLeader: () => consensus.role === 'Leader',
       onError: onFatal,
     })
     const shared = {

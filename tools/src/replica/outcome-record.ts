@@ -12,7 +12,7 @@ import {
   ftruncateSync,
   openSync,
   readFileSync,
-  writeFileSync,
+  writeSync,
 } from 'node:fs'
 
 /**
@@ -20,6 +20,8 @@ import {
  * server may have applied it, but has no record to trust.
  */
 export type Recorded = 'succeeded' | 'threw' | 'doubted' | 'unknown'
+
+const FOLLOWER_DELAY_MS = 10
 
 interface Run {
   readonly last: number
@@ -31,17 +33,22 @@ export interface OutcomeRecordOptions {
   /** The log at the start: the last entry of its snapshot, and its last entry. */
   readonly snapshotIndex: number
   readonly lastLogIndex: number
+  /** Only a leader's results reach a client, so a follower can write less often. */
+  readonly isLeader: () => boolean
   readonly onError: (error: Error) => void
 }
 
 export class OutcomeRecord {
   private readonly options: OutcomeRecordOptions
   private fd: number | null = null
+  /** Not in append mode, since Windows can't truncate such a file. */
+  private end = 0
   /** From before the start. */
   private earlier: readonly Run[] = []
   /** What `apply` has done since the start, whether or not it's trusted. */
   private seen: Run[]
   private unwritten: Run[] = []
+  private timer: NodeJS.Timeout | undefined
 
   constructor(options: OutcomeRecordOptions) {
     this.options = options
@@ -51,7 +58,7 @@ export class OutcomeRecord {
       const runs = existsSync(file) ? parseRuns(readFileSync(file, 'latin1')) : []
       // A record that outlasts its log says nothing about the entries that come next.
       this.earlier = upTo(lastLogIndex, runs.length > 0 ? runs : [UNKNOWN_LOG])
-      this.fd = openSync(file, 'a', 0o600)
+      this.fd = openSync(file, 'w', 0o600)
     })
     this.rewrite(this.earlier)
   }
@@ -70,7 +77,9 @@ export class OutcomeRecord {
   add(index: number, outcome: 'succeeded' | 'threw', isTrusted: boolean): void {
     extend(this.seen, { last: index, outcome })
     if (index <= (this.earlier.at(-1)?.last ?? 0)) return
-    if (this.unwritten.length === 0) queueMicrotask(() => this.flush())
+    if (!this.options.isLeader())
+      this.timer ??= setTimeout(this.flush, FOLLOWER_DELAY_MS)
+    else if (this.unwritten.length === 0 || this.timer) queueMicrotask(this.flush)
     const inDoubt = outcome === 'threw' ? 'doubted' : 'unknown'
     extend(this.unwritten, { last: index, outcome: isTrusted ? outcome : inDoubt })
   }
@@ -103,16 +112,20 @@ export class OutcomeRecord {
 
   private rewrite(runs: readonly Run[]): void {
     this.unwritten = [...runs]
+    this.end = 0
     this.orReport(() => this.fd !== null && ftruncateSync(this.fd))
     this.flush()
   }
 
-  private flush(): void {
+  private readonly flush = (): void => {
+    clearTimeout(this.timer)
+    this.timer = undefined
     const text = this.unwritten
       .map(({ last, outcome }) => `${last} ${outcome}\n`)
       .join('')
     this.unwritten = []
-    this.orReport(() => this.fd !== null && writeFileSync(this.fd, text))
+    this.orReport(() => this.fd !== null && writeSync(this.fd, text, this.end))
+    this.end += text.length
   }
 
   private orReport(work: () => void): void {

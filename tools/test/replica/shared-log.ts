@@ -60,6 +60,7 @@ export async function createCluster(...applies: Apply[]) {
     const trust = new Trust(id, accept)
     const record = new OutcomeRecord({
       ...{ file: fileOf(id), snapshotIndex, lastLogIndex: log.length },
+      isLeader: () => id === 0,
       onError: (error) => void Promise.reject(error),
     })
     const options = {

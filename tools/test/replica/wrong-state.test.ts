@@ -270,7 +270,13 @@ test('no healthy machine raises an alarm, whatever restarts and snapshots it see
 test('a damaged record never claims what it wasn’t told', () => {
   const file = join(tempDir(), 'outcomes')
   const open = (lastLogIndex: number) =>
-    new OutcomeRecord({ file, snapshotIndex: 0, lastLogIndex, onError: fail })
+    new OutcomeRecord({
+      file,
+      snapshotIndex: 0,
+      lastLogIndex,
+      isLeader: () => true,
+      onError: fail,
+    })
   const outcomes = fc.array(fc.constantFrom('succeeded', 'threw'), { minLength: 1 })
   const property = fc.property(outcomes, fc.nat(), fc.nat(12), (outcomes, at, zeros) => {
     const first = open(0)
@@ -287,4 +293,17 @@ test('a damaged record never claims what it wasn’t told', () => {
     expect(second.before(outcomes.length + 1)).toBeNull()
   })
   fc.assert(property, seeded(50))
+})
+
+test('a leader has written an outcome before its client can get the result', async () => {
+  const file = join(tempDir(), 'outcomes')
+  let isLeader = false
+  const log = { file, snapshotIndex: 0, lastLogIndex: 0 }
+  const record = new OutcomeRecord({ ...log, isLeader: () => isLeader, onError: fail })
+  record.add(1, 'threw', true)
+  isLeader = true
+  record.add(2, 'succeeded', true)
+  await Promise.resolve()
+  expect(readFileSync(file, 'utf8')).toBe('0 unknown\n1 threw\n2 succeeded\n')
+  record.close()
 })
