@@ -178,8 +178,10 @@ describe('a throw in a replay that no check covers', () => {
     const { submit, crash, restartAll, settle, verdicts } = await createThree()
     for (const id of IDS) if (!applied.includes(id)) crash(id)
     await submit('bad', 0)
-    restartAll(rejecting(TypeError))
-    expect(verdicts()[1]).toBe('held')
+    for (const _ of [1, 2]) {
+      restartAll(rejecting(TypeError))
+      expect(verdicts()[1]).toBe('held')
+    }
     await settle()
     expect(verdicts()).toEqual(expected)
   })
