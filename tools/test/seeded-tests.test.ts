@@ -8,8 +8,10 @@ import { listFilesRecursively } from '../src/parts/files.ts'
 
 /** It advances the seed that it gets from `seeded`, and has its own tests. */
 const FUZZ_HELPER = join('tools', 'test', 'fuzz', 'fuzz.ts')
-/** Its machines are nondeterministic on purpose, for `simulate` to catch. */
-const BUGGY_MACHINES = join('tools', 'test', 'replica', 'simulate.test.ts')
+/** Their machines call Math.random on purpose, for the library to catch or to seed. */
+const RANDOM_MACHINES = ['simulate', 'stamp'].map((name) =>
+  join('tools', 'test', 'replica', `${name}.test.ts`),
+)
 
 function seedProblems(source: string): string[] {
   if (!/fast-check|\bfc\b|Math\.random/.test(source)) return []
@@ -48,7 +50,7 @@ test('every property test has a fixed seed and a fixed number of runs', () => {
     .filter((file) => file.endsWith('.ts'))
   expect(files).toContain(FUZZ_HELPER)
   const problems = files
-    .filter((file) => file !== FUZZ_HELPER && file !== BUGGY_MACHINES)
+    .filter((file) => file !== FUZZ_HELPER && !RANDOM_MACHINES.includes(file))
     .flatMap((file) => {
       const source = readFileSync(join(ROOT, file), 'utf8')
       return seedProblems(source).map((problem) => `${file}:${problem}`)

@@ -28,7 +28,11 @@ test('the stored format is pinned', () => {
     undefined,
     new MachineStore(counter, encode(counter.initial, '')),
   )
-  const entry = { ...toOperation(encode(5, '')), session: [1, 1, 0] } as never
+  const entry = {
+    ...toOperation(encode(5, '')),
+    key: 'command',
+    session: [1, 1, 0],
+  } as never
   sessions.apply({ op: 'register' }, 1, 1)
   sessions.apply(entry, 2, 1)
   expect(`${toCommand(entry)}\n${sessions.digest()}`).toMatchInlineSnapshot(`

@@ -12,7 +12,7 @@ import { tempDir } from './fixtures.ts'
 import { type Apply, createCluster, type List, push } from './shared-log.ts'
 
 const IDS = [0, 1, 2]
-const [OK, HELD, WRONG] = ['ok', 'held', 'wrong'].map((each) => Array(3).fill(each))
+const [OK = [], HELD, WRONG] = ['ok', 'held', 'wrong'].map((each) => Array(3).fill(each))
 const double = (state: List, item: unknown) => void state.items.push(item, item)
 const rejecting =
   (Class: ErrorConstructor): Apply =>
@@ -223,7 +223,7 @@ const STEPS: Apply[] = [
   push,
   (state) => state.items.shift(),
   (state, n: number) => push(state, Float64Array.of(n, (n - n) / 0, NaN)),
-  (state) => push(state, { at: new Date(), id: Math.random() }),
+  (state) => push(state, { at: new Date() }),
   (state) => push(state, new Map([[state.items[0], state.items.length]])),
   (state) => push(state, CONSTANT),
   (_, n: number) => n % 2 === 0 || (null as never as string).length,
