@@ -14,7 +14,7 @@ import { describeThrown, framesOf } from './thrown.ts'
 import type { Trust } from './trust.ts'
 
 /** Stands for this server before its restart, whose hash is evidence but has no vote. */
-const FORMER_SELF = -1
+const PREVIOUS_RUN_ID = -1
 const RETRY_MS = 500
 
 export interface ReplayOptions {
@@ -41,7 +41,7 @@ export class ReplayGuard {
   private readonly errorLog: RateLimitedWarnings
   private suspectIndex: number | null = null
   /** By a command's index: the servers that have said that it always threw. */
-  private readonly witnesses = new Map<number, Set<number>>()
+  private readonly confirmations = new Map<number, Set<number>>()
   private timer: unknown
   private isStopped = false
 
@@ -54,7 +54,7 @@ export class ReplayGuard {
       record.add(index, failure ? 'threw' : 'succeeded', trust.isTrusted)
     })
     events.on('check', (index, { report, alwaysThrew }) => {
-      if (alwaysThrew) this.addWitness(alwaysThrew.index, alwaysThrew.server)
+      if (alwaysThrew) this.addConfirmation(alwaysThrew.index, alwaysThrew.server)
       if (!report && !this.isCaughtUp && index === options.checks.last.index)
         this.compare(index)
     })
@@ -70,8 +70,8 @@ export class ReplayGuard {
     this.isCaughtUp = true
     if (trust.isAccepted && trust.doubt) record.adopt(snapshotIndex())
     if (this.suspectIndex !== null && trust.isSuspect)
-      this.witnessesOf(this.suspectIndex)
-    this.testifySoon(0)
+      this.confirmationsOf(this.suspectIndex)
+    this.confirmSoon(0)
   }
 
   stop(): void {
@@ -104,7 +104,7 @@ export class ReplayGuard {
       return
     }
     const logged = checks.last.reports.map((report) =>
-      report.server === id ? { ...report, server: FORMER_SELF } : report,
+      report.server === id ? { ...report, server: PREVIOUS_RUN_ID } : report,
     )
     const reports = own ? [...logged, { ...own, check: index, server: id }] : logged
     trust.noteReplay(index, tally(reports, id, memberIds()))
@@ -114,32 +114,32 @@ export class ReplayGuard {
    * If the whole cluster crashed before a command ran, no server has a record of it, and so
    * none can confirm another's state. But then no client has seen it succeed, either.
    */
-  private addWitness(index: number, server: number): void {
+  private addConfirmation(index: number, server: number): void {
     const { trust, memberIds } = this.options
-    const witnesses = this.witnessesOf(index).add(server)
-    if (index === this.suspectIndex && memberIds().every((id) => witnesses.has(id)))
+    const servers = this.confirmationsOf(index).add(server)
+    if (index === this.suspectIndex && memberIds().every((id) => servers.has(id)))
       trust.clearSuspect()
-    if (this.isCaughtUp) this.testifySoon(0)
+    if (this.isCaughtUp) this.confirmSoon(0)
   }
 
-  private witnessesOf(index: number): Set<number> {
-    if (!this.witnesses.has(index)) this.witnesses.set(index, new Set())
-    return this.witnesses.get(index) as Set<number>
+  private confirmationsOf(index: number): Set<number> {
+    if (!this.confirmations.has(index)) this.confirmations.set(index, new Set())
+    return this.confirmations.get(index) as Set<number>
   }
 
-  private testifySoon(delayMs: number): void {
+  private confirmSoon(delayMs: number): void {
     const { id, clock, record, trust, propose } = this.options
     clock.clearTimeout(this.timer)
     if (this.isStopped) return
     this.timer = clock.setTimeout(() => {
-      for (const [index, witnesses] of this.witnesses) {
+      for (const [index, servers] of this.confirmations) {
         const mayHaveSucceeded = ['succeeded', 'unknown'].includes(
           `${record.before(index)}`,
         )
         const alwaysThrew = !mayHaveSucceeded && record.now(index) === 'threw'
-        if (!alwaysThrew || witnesses.has(id) || trust.whyNoResults()) continue
+        if (!alwaysThrew || servers.has(id) || trust.whyNoResults()) continue
         void propose({ alwaysThrew: { index, server: id } }).then(
-          (isDone) => isDone || this.testifySoon(RETRY_MS),
+          (isDone) => isDone || this.confirmSoon(RETRY_MS),
         )
       }
     }, delayMs)
