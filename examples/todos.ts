@@ -17,6 +17,8 @@ for (const item of process.argv.slice(2)) {
   // A backup makes server 1 take a snapshot.
   await (await fetch('http://127.0.0.1:8111/snapshot')).text()
 }
-const reads = replicas.map((each) => each.read(({ items }) => items))
-console.log(...(await Promise.all(reads.map((read) => read.catch(({ name }) => name)))))
+const lists = await Promise.all(
+  replicas.map((each) => each.read(({ items }) => items).catch((error) => error.name)),
+)
+console.log(...lists)
 await Promise.all(replicas.map((each) => each.stop()))
