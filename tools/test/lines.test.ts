@@ -1,4 +1,4 @@
-import { gzipSync } from 'node:zlib'
+import { brotliCompressSync, gzipSync } from 'node:zlib'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { readLines } from '../src/cli/lines.ts'
@@ -18,6 +18,7 @@ async function readAllLines(bytes: Buffer, size = 64 * 1024): Promise<string[]> 
 
 const TEXT = 'first line\nnaïve → ü\n\nlast'
 const LINES = TEXT.split('\n')
+const NUMBERS = Array.from({ length: 500 }, (_, i) => i ** 3).join('\n')
 const BOM = '\ufeff'
 const utf16be = (text: string) => Buffer.from(text, 'utf16le').swap16()
 
@@ -61,11 +62,27 @@ describe('the line reader', () => {
     }
   })
 
-  test('asks the user to extract a zip archive', async () => {
-    const zipped = Buffer.from('PK\x03\x04\x14\0\0\0')
-    await expect(readAllLines(zipped, 1)).rejects.toThrow(
-      'it is a zip archive; extract it first',
-    )
+  test.each([
+    ['a zip archive', Buffer.from('PK\x03\x04\x14\0\0\0\x08\0')],
+    ['data in another compression format', brotliCompressSync(NUMBERS)],
+    ['UTF-16 without a byte order mark', Buffer.from(TEXT, 'utf16le')],
+    ['gzip of that', gzipSync(utf16be(TEXT))],
+    ['UTF-32', Buffer.from('\xff\xfe\0\0a\0\0\0b\0\0\0\n\0\0\0', 'latin1')],
+  ])('rejects %s', async (_, bytes) => {
+    for (const size of [1, 64 * 1024])
+      await expect(readAllLines(bytes, size)).rejects.toThrow("it isn't text")
+  })
+
+  test.each([
+    ['colors and tabs', '\x1b[31ma\x1b[0m\tb\f'],
+    ['a stray control character', 'a\x01b'],
+    ['the zeros that a rotation leaves', `${'\0'.repeat(2000)}a`],
+  ])('accepts text with %s', async (_, line) => {
+    expect(await readAllLines(Buffer.from(`${line}\n`))).toEqual([line])
+  })
+
+  test('replaces the bytes that are not UTF-8', async () => {
+    expect(await readAllLines(Buffer.from('caf\xe9\n', 'latin1'))).toEqual(['caf\ufffd'])
   })
 
   testAtSizes(

@@ -3,6 +3,7 @@
  * predates versioning and is read as version 1.
  */
 import { UsageError } from './exit.ts'
+import { isText, NOT_TEXT } from './utf8.ts'
 
 const FORMAT_VERSION = 1
 
@@ -11,8 +12,9 @@ export function toVersionedJson(value: object, space?: number): string {
   return `${JSON.stringify({ format: FORMAT_VERSION, ...value }, null, space)}\n`
 }
 
-/** @throws SyntaxError, or UsageError if a newer release wrote the file. */
+/** @throws SyntaxError, or UsageError if it isn't text or a newer release wrote it. */
 export function parseVersionedJson(text: string, file: string): unknown {
+  if (!isText(text)) throw new UsageError(`${file} cannot be read: ${NOT_TEXT}`)
   const value: unknown = JSON.parse(text)
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return value
   const { format = FORMAT_VERSION, ...rest } = value as { format?: unknown }

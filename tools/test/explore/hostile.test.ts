@@ -269,7 +269,7 @@ describe('a case', () => {
 
 test.each<[string, string | Buffer]>([
   ['with a byte-order mark', `\ufeff${JSON.stringify(VALID_CASE, null, 2)}`],
-  ['in UTF-16', Buffer.from(JSON.stringify(VALID_CASE), 'utf16le')],
+  ['in UTF-16', Buffer.from(`\ufeff${JSON.stringify(VALID_CASE)}`, 'utf16le')],
   [
     'with Windows line endings',
     JSON.stringify(VALID_CASE, null, 2).replace(/\n/g, '\r\n'),
@@ -278,6 +278,12 @@ test.each<[string, string | Buffer]>([
   const path = join(directory, 'saved again')
   writeFileSync(path, text)
   expect(await readCase(path)).toEqual(VALID_CASE)
+})
+
+test('a case in UTF-16 without a byte order mark is rejected with the remedy', async () => {
+  const path = join(directory, 'saved again')
+  writeFileSync(path, Buffer.from(JSON.stringify(VALID_CASE), 'utf16le'))
+  await expect(readCase(path)).rejects.toThrow('save it as UTF-8')
 })
 
 test('a replay does not overwrite its case file', SLOW, async () => {

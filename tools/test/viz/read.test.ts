@@ -133,17 +133,12 @@ describe('a test log', () => {
     expect(timeline.message.at(1)).toContain('here')
   })
 
-  test.each(['utf16le', 'a mark and utf16le', 'utf16be'])(
-    'it may be in %s',
-    async (encoding) => {
-      const bom = encoding.startsWith('a mark') ? '\ufeff' : ''
-      const bytes = Buffer.from(bom + logOf(start, { msg: 'naïve → ü' }, end), 'utf16le')
-      if (encoding === 'utf16be') bytes.swap16()
-      const { timeline } = await pageOf(bytes)
-      expect(timeline.rows).toBe(3)
-      expect(timeline.message.at(1)).toBe('naïve → ü')
-    },
-  )
+  test('it may be in UTF-16', async () => {
+    const log = `\ufeff${logOf(start, { msg: 'naïve → ü' }, end)}`
+    const { timeline } = await pageOf(Buffer.from(log, 'utf16le'))
+    expect(timeline.rows).toBe(3)
+    expect(timeline.message.at(1)).toBe('naïve → ü')
+  })
 
   test('adjacent lone surrogates don’t corrupt other strings', async () => {
     const halves = [{ msg: 'a\ud83d' }, { msg: '\ude00b' }, { msg: 'whole' }]
@@ -222,7 +217,7 @@ describe('files', () => {
   test.each([
     ['is empty', ''],
     ['contains no test log events', 'hello\nthere\n'],
-    ['contains no test log events', Buffer.from([0, 1, 2, 255, 254, 10, 0, 0])],
+    ["cannot be read: it isn't text", Buffer.from([0, 1, 2, 255, 254, 10, 0, 0])],
   ])('an input that %s is rejected with a one-line error', async (reason, text) => {
     await expect(write(text)).rejects.toThrow(`The log ${reason}`)
   })
