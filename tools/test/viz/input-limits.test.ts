@@ -24,15 +24,26 @@ test.each([
   )
 })
 
-test('a gzip file is accepted at the limits, and rejected up front past them', async () => {
-  const file = join(folder, 'run.log.gz')
-  writeFileSync(file, gzipSync(EVENT.repeat(10_000)))
-  const bytes = 10_000 * EVENT.length
-  const outDir = join(folder, 'gzip')
-  const write = (maxEvents: number, maxBytes: number) =>
-    writeTimelines({ inputs: [file], outDir, limits: { maxEvents, maxBytes } })
-  await expect(write(9999, bytes)).rejects.toThrow('9,999 events')
-  await expect(write(10_000, bytes - 1)).rejects.toThrow('--max-bytes')
-  expect(existsSync(outDir)).toBe(false)
-  expect((await write(10_000, bytes)).pages).toMatchObject([{ events: 10_000 }])
-})
+const LOG = EVENT.repeat(1000)
+const ARRAY = `[${LOG.trim().replaceAll('\n', ',')}]`
+
+test.each([
+  ['a plain file', LOG, LOG],
+  ['a file without a final newline', LOG.trim(), LOG.trim()],
+  ['gzip under any name', gzipSync(LOG), LOG],
+  ['UTF-16', Buffer.from(`\ufeff${LOG}`, 'utf16le'), LOG],
+  ['an array on one line', ARRAY, ARRAY],
+])(
+  '%s is accepted at the limits, and rejected up front past them',
+  async (name, bytes, text) => {
+    const file = join(folder, 'run.log')
+    writeFileSync(file, bytes)
+    const outDir = join(folder, `pages of ${name}`)
+    const write = (maxEvents: number, maxBytes: number) =>
+      writeTimelines({ inputs: [file], outDir, limits: { maxEvents, maxBytes } })
+    await expect(write(999, Infinity)).rejects.toThrow('999 events')
+    await expect(write(1000, text.length - 1)).rejects.toThrow('--max-bytes')
+    expect(existsSync(outDir)).toBe(false)
+    expect((await write(1000, text.length)).pages).toMatchObject([{ events: 1000 }])
+  },
+)
