@@ -12,7 +12,11 @@ type Chunks = Iterable<string> | AsyncIterable<string>
  * Writes a file atomically, so that a reader sees either the old contents or all of the
  * new ones. Creates the parent directory if needed.
  */
-export async function writeFileAtomic(file: string, chunks: Chunks): Promise<void> {
+export async function writeFileAtomic(
+  file: string,
+  chunks: Chunks,
+  mode?: number,
+): Promise<void> {
   await mkdir(dirname(file), { recursive: true })
   const stats = statSync(file, { throwIfNoEntry: false })
   // Write straight to a pipe or device; a rename would replace it.
@@ -21,7 +25,7 @@ export async function writeFileAtomic(file: string, chunks: Chunks): Promise<voi
   const unregister = ownsProcess ? onExit(() => removeIfPossible(tempFile)) : null
   try {
     // Create the file before pulling a chunk, so that it can't reappear after cleanup.
-    const handle = await open(tempFile, 'w')
+    const handle = await open(tempFile, 'w', mode)
     await pipeline(chunks, handle.createWriteStream())
     renameWithRetries(tempFile, file)
   } catch (error) {

@@ -224,7 +224,7 @@ async function writePicture(
     const { HistoryPages } = await import('../viz/history-pages.ts')
     historyPages = new HistoryPages(outDir)
   }
-  const pictureUrl = await historyPages.draw(parse(file).name, checked)
+  const pictureUrl = await historyPages.draw(parse(file).name, checked, file)
   if (!json) printVerbatim(`  picture: ${pictureUrl}`)
   await openPage(pictureUrl)
 }

@@ -1,4 +1,4 @@
-import { statSync } from 'node:fs'
+import { fstatSync, statSync } from 'node:fs'
 import { pathToFileURL } from 'node:url'
 import { InvalidArgumentError, Option } from 'commander'
 import { createProgram, parseLimit, withLimitOptions } from '../cli/command.ts'
@@ -12,11 +12,13 @@ import type { RunComparison } from './compare.ts'
 import {
   DEFAULT_LIMITS,
   InputError,
+  type LogInput,
   type WrittenTimelines,
   writeTimelines,
 } from './index.ts'
-import { formatJson, formatText } from './report.ts'
+import { formatGaps, formatJson, formatText } from './report.ts'
 import { shorten, singleLine } from './shared/text.ts'
+import { isPrivateLog } from './write/page-file.ts'
 
 const DEFAULT_MAX_PAGES = 2000
 
@@ -30,6 +32,7 @@ interface Options extends InputLimits {
   readonly check?: boolean
   readonly field?: Readonly<Record<string, string>>
   readonly pattern?: string
+  readonly allLines?: boolean
 }
 
 const EXAMPLES = `
@@ -60,7 +63,8 @@ Exit codes with --check:
   0  no violation
   1  violation
   2  unreadable log or bad usage
-  3  nothing could be checked
+  3  unknown: nothing could be checked, or lines that look like Raft's could
+     not be read
 `
 
 const MAX_LISTED_TESTS = 50
@@ -71,7 +75,7 @@ const PROGRESS_BAR_MIN_BYTES = 20_000_000
 const MAX_LINE_LENGTH = 120
 
 const EXIT_VIOLATION = 1
-const EXIT_UNCHECKED = 3
+const EXIT_UNKNOWN = 3
 
 process.exitCode = await runMain(main, {
   prefix: 'raft-testlog-viz',
@@ -106,6 +110,7 @@ async function main(): Promise<number> {
       '--pattern <regex>',
       'parse text lines with named groups, such as (?<server>\\w+)',
     )
+    .option('--all-lines', "put a server's unrecognized lines in its page too")
     .addOption(
       new Option(
         '--compare',
@@ -142,8 +147,7 @@ async function run(files: readonly string[], options: Options): Promise<number> 
       'No log to read. Pass a file or pipe one in; see --help for examples.',
     )
   }
-  const inputs =
-    files.length > 0 ? files : [{ name: 'Standard input', stream: process.stdin }]
+  const inputs = files.length > 0 ? files : [standardInput()]
   const bar = await progressBar(files)
   let bytes = 0
   const testPattern = await parseTestPattern(options.test)
@@ -154,6 +158,7 @@ async function run(files: readonly string[], options: Options): Promise<number> 
     outDir: options.outDir,
     fields: options.field,
     pattern: options.pattern,
+    allLines: options.allLines,
     ...(testPattern !== undefined && { testPattern }),
     onBytes: (chunkBytes) => {
       bytes += chunkBytes
@@ -164,7 +169,7 @@ async function run(files: readonly string[], options: Options): Promise<number> 
     throw noMatchError(options.test ?? '', timelines.tests)
   if (options.json) printVerbatim(formatJson(timelines))
   else printLine(formatText(timelines, options.check ?? false))
-  for (const problem of timelines.problems) {
+  for (const problem of [...timelines.problems, ...formatGaps(timelines)]) {
     printError(`raft-testlog-viz: ${singleLine(problem)}`)
   }
   const page = timelines.index ?? timelines.pages[0]?.file
@@ -172,9 +177,22 @@ async function run(files: readonly string[], options: Options): Promise<number> 
   return options.check ? checkExitCode(timelines) : 0
 }
 
-function checkExitCode({ pages }: WrittenTimelines): number {
-  if (pages.some(({ analysis }) => analysis.violations.length > 0)) return EXIT_VIOLATION
-  return pages.some(({ analysis }) => analysis.checked.length > 0) ? 0 : EXIT_UNCHECKED
+function standardInput(): LogInput {
+  const isPrivate = isPrivateLog(fstatSync(0))
+  return { name: 'Standard input', stream: process.stdin, isPrivate }
+}
+
+function checkExitCode({ pages, unread }: WrittenTimelines): number {
+  const analyses = pages.map(({ analysis }) => analysis)
+  if (analyses.some(({ violations }) => violations.length > 0)) return EXIT_VIOLATION
+  const unchecked = analyses.filter(({ checked }) => checked.length === 0)
+  // Free text gets a page of its own, even if it's from a server of a checked cluster.
+  const hasUncheckedLeader = unchecked.some(({ terms }) =>
+    terms.some(({ leader }) => leader !== null),
+  )
+  const isUnknown =
+    unread.length > 0 || hasUncheckedLeader || unchecked.length === analyses.length
+  return isUnknown ? EXIT_UNKNOWN : 0
 }
 
 async function compare(files: readonly string[], options: Options): Promise<void> {
@@ -190,6 +208,7 @@ async function compare(files: readonly string[], options: Options): Promise<void
     logs,
     fields: options.field,
     pattern: options.pattern,
+    allLines: options.allLines,
     limits: options,
     outDir,
     ...(testPattern && { testPattern }),

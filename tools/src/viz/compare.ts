@@ -1,17 +1,20 @@
 /** Compares two runs of a test, and writes a page that shows where they diverge. */
 import { createHash } from 'node:crypto'
+import { statSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { basename, join, resolve } from 'node:path'
-import { writeFileAtomic } from '../cli/atomic-write.ts'
 import { type Difference, findDifferences } from './differences.ts'
 import { InputError, type WriteOptions, writeTimelines } from './index.ts'
 import { decodeTimeline, inflateBase64 } from './page/decode.ts'
 import { Timeline } from './page/timeline.ts'
 import { escapeControlChars, shorten, singleLine } from './shared/text.ts'
+import { FileNames } from './write/file-names.ts'
 import type { TimelinePage } from './write/index-page.ts'
 import { loadTemplate } from './write/page.ts'
+import { isPrivateLog, writePageFile } from './write/page-file.ts'
 
-export interface CompareOptions extends Pick<WriteOptions, 'fields' | 'pattern'> {
+export interface CompareOptions
+  extends Pick<WriteOptions, 'fields' | 'pattern' | 'allLines'> {
   readonly logs: readonly [a: string, b: string]
   readonly outDir: string
   readonly limits?: WriteOptions['limits']
@@ -59,8 +62,10 @@ export async function compareRuns(options: CompareOptions): Promise<RunCompariso
   const a = await writeRunPage(logs[0], 'a')
   const b = await writeRunPage(logs[1], 'b')
   const differences = findDifferences(await loadTimeline(a), await loadTimeline(b))
-  const file = resolve(join(outDir, `${basename(a.file, '-a.html')}-compared.html`))
-  await writeFileAtomic(file, [await renderComparison(test, [a, b], logs, differences)])
+  const file = resolve(join(outDir, new FileNames(outDir).take(test, 'compared')))
+  const html = await renderComparison(test, [a, b], logs, differences)
+  const isPrivate = logs.some((log) => isPrivateLog(statSync(log)))
+  await writePageFile(file, [html], isPrivate)
   return { file, pages: [a, b], differences }
 }
 

@@ -1,24 +1,31 @@
 /** Visualizes histories: client operations and a linearization of them. */
+import { statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { CheckedHistory } from '../histories/picture.ts'
 import { buildHistoryPicture } from '../histories/picture.ts'
 import { FileNames } from './write/file-names.ts'
 import { writeHistoryPage } from './write/history-page.ts'
+import { isPrivateLog } from './write/page-file.ts'
 
 /** Writes each history to a uniquely named page in a directory. */
 export class HistoryPages {
   private readonly outDir: string
-  private readonly names = new FileNames()
+  private readonly names: FileNames
 
   constructor(outDir: string) {
     this.outDir = outDir
+    this.names = new FileNames(outDir)
   }
 
-  /** @returns the page's URL. */
-  async draw(title: string, history: CheckedHistory): Promise<string> {
+  /**
+   * @param source the history's file, if the user gave one.
+   * @returns the page's URL.
+   */
+  async draw(title: string, history: CheckedHistory, source?: string): Promise<string> {
     const file = resolve(join(this.outDir, this.names.take(title, 'history')))
-    await writeHistoryPage(file, buildHistoryPicture(title, history))
+    const isPrivate = source !== undefined && isPrivateLog(statSync(source))
+    await writeHistoryPage(file, buildHistoryPicture(title, history), isPrivate)
     return pathToFileURL(file).href
   }
 }

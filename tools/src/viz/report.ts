@@ -11,6 +11,7 @@ import { interruption, violationsBeyond } from './shared/verdict.ts'
 import { skippedText, summarizePages, type TimelinePage } from './write/index-page.ts'
 
 const MAX_TERMS = 50
+const MAX_UNREAD_FILES = 12
 const MAX_CELL_LENGTH = 80
 const MAX_FAILURE_LENGTH = 300
 const DAY_MS = 86_400_000
@@ -90,6 +91,26 @@ export function formatText(
   lines.push(`${summarizePages(pages)}${skipped > 0 ? `; ${skippedText(skipped)}` : ''}`)
   if (index) lines.push(pathToFileURL(index).href)
   return lines.join('\n')
+}
+
+/** What the pages leave out, and what the checks couldn't see. */
+export function formatGaps({ pages, unread }: WrittenTimelines): string[] {
+  const leftOut = pages.reduce((sum, page) => sum + page.leftOut, 0)
+  const lines = `${leftOut.toLocaleString('en-US')} unrecognized line${leftOut === 1 ? '' : 's'}`
+  const moreFiles = unread.length - MAX_UNREAD_FILES
+  return [
+    ...(leftOut > 0
+      ? [`left ${lines} out; to include such lines, pass --all-lines`]
+      : []),
+    ...unread
+      .slice(0, MAX_UNREAD_FILES)
+      .map(
+        ({ file, line, text }) =>
+          `${file}:${line} looks like Raft's but can't be checked, so it may hide a ` +
+          `violation; repair it, or describe it with --field or --pattern: ${text}`,
+      ),
+    ...(moreFiles > 0 ? [`${moreFiles} more files have such lines`] : []),
+  ]
 }
 
 function statusColor({

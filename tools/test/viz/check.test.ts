@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { checkLogs } from '../../src/package/api.ts'
 import { runHere } from '../run-here.ts'
-import { logOf, newTempDir } from './logs.ts'
+import { directoryOf, logOf, newTempDir } from './logs.ts'
 
 const PASS = { event: 'test-end', status: 'pass' }
 const leader = (server: number, term: number) => ({
@@ -31,6 +31,8 @@ test.each([
   ['a malformed --field', 1, 2, HEALTHY, ['--field', 'server']],
   ['a malformed --pattern', 1, 2, 'text\n', ['--pattern', '(']],
   ['a log without evidence', 0, 3, logOf(PASS), []],
+  ['a corrupt line', 0, 3, HEALTHY.replace('"server":1', 'server'), []],
+  ['a violation and a corrupt line', 0, 1, `\n{"time\n${SPLIT_BRAIN}`, []],
 ])(
   '%s exits with %i, or %i with --check',
   async (_name, defaultExitCode, checkCode, log, args) => {
@@ -38,6 +40,15 @@ test.each([
     expect((await runViz(log, ...args, '--check')).exitCode).toBe(checkCode)
   },
 )
+
+test('a leader in free text, beside checked logs, leaves the result unknown', async () => {
+  const logs = directoryOf({
+    'n1.log': '{"time":1,"node":"n1","role":"leader","term":1}\n',
+    'n2.log': '2025/03/01 10:00:00.310 Node 2 became leader in term 1\n',
+  })
+  const args = ['--check', '-o', newTempDir(), logs]
+  expect((await runHere('tools/src/viz/cli.ts', ...args)).exitCode).toBe(3)
+})
 
 test('the terminal and the index show a violation in a passing test', async () => {
   const { stdout, file, outDir } = await runViz(

@@ -121,7 +121,7 @@ test('a note quotes a line that was not read', async () => {
     .map((id) => `Advertise Addrs: HTTP: 10.0.0.${id}:1; RPC: 10.0.0.${id}:2;`)
     .concat('entering leader state')
   const anonymous = await analyzeLogs({ all: merged.map(asJson).join('\n') })
-  expect(anonymous.notes).toMatch(/line 3: .*entering leader state/)
+  expect(anonymous.unread).toEqual(['all:3'])
   const lines: Line[] = [...wins(1, 0, 2), [1, 5, 'received signal; shutting down']]
   const shipped = toText(lines, (line) => JSON.stringify({ message: asZap(line) }))
   expect((await analyzeLogs({ shipped })).notes).toMatch(/line 3: .*received signal/)

@@ -1,34 +1,33 @@
-import { mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { readdirSync, symlinkSync } from 'node:fs'
+import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { describe, expect, test } from 'vitest'
 import { writeTimelines } from '../../src/viz/index.ts'
-import { logInput, logOf, newTempDir } from './logs.ts'
+import { directoryOf, logInput, logOf, newTempDir } from './logs.ts'
 import { analyzeLogs, clusterLog, memberFiles } from './saved-logs.ts'
 
 const lines = clusterLog('zap', [0, 1])
 const logs = memberFiles(lines)
-const HEALTHY = { verdict: { pages: 1, leaders: ['2 m0', '3 m1'] }, rows: lines.length }
-
-function directoryOf(files: Record<string, string | Buffer>): string {
-  const root = newTempDir()
-  for (const [name, content] of Object.entries(files)) {
-    mkdirSync(dirname(join(root, name)), { recursive: true })
-    writeFileSync(join(root, name), content)
-  }
-  return root
+const HEALTHY = {
+  verdict: { pages: 1, leaders: ['2 m0', '3 m1'] },
+  rows: lines.length,
+  unread: [],
 }
+const BINARY = Buffer.from(Array.from({ length: 600 }, (_, i) => (i * 37) % 256))
 
 describe('a directory', () => {
   test('means the logs in it, and not its other files', async () => {
     const { 'm2.log': nested = '', ...others } = logs
     const root = directoryOf({
       ...others,
-      'more/m2.log.gz': gzipSync(nested),
+      'more/m2': gzipSync(nested),
       'notes.txt': 'It broke at noon.\n',
       'kubelet.log': '12:00:01 node 3 sent a heartbeat\n',
       'empty.log': '',
-      'member/db': Buffer.alloc(100),
+      'member/db': BINARY,
+      'member/000012.log': BINARY,
+      'heap.pb.gz': gzipSync(BINARY),
+      'member/0.tmp': Buffer.alloc(100),
     })
     symlinkSync(root, join(root, 'loop'))
     // The second run finds the first one's pages in the directory.
@@ -36,7 +35,20 @@ describe('a directory', () => {
       const result = await analyzeLogs({}, { inputs: [root], outDir: join(root, 'out') })
       expect(result).toMatchObject(HEALTHY)
       expect(result.notes).toMatch(/ignored: .*notes\.txt contains no/)
+      expect(result.notes).toContain('ignored binary files')
     }
+  })
+
+  test.each([
+    ['other.log', BINARY],
+    ['m2', BINARY],
+    ['rest.zip', BINARY],
+    ['saved', Buffer.from(logs['m2.log'] ?? '', 'utf16le')],
+  ])('with a log that is not text, named %s, is an error', async (name, bytes) => {
+    const root = directoryOf({ 'm0.log': logs['m0.log'] ?? '', [name]: bytes })
+    await expect(analyzeLogs({}, { inputs: [root] })).rejects.toThrow(
+      `${name} cannot be read: it isn't text`,
+    )
   })
 
   test.each([

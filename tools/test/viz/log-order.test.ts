@@ -154,25 +154,3 @@ describe('a term that falls', () => {
     expect(notes).toMatch(new RegExp(`can't be determined, because .*${cause}`))
   })
 })
-
-describe('JSON logs with several Raft groups', () => {
-  const line = (node: number, role: string, group: object) =>
-    `${JSON.stringify({ time: node, node, role, term: 6, msg: `became ${role}`, ...group })}\n`
-  const files = (key: string) => ({
-    a: line(11, 'leader', { [key]: 1 }) + line(21, 'follower', { [key]: 2 }),
-    b: line(22, 'leader', { [key]: 2 }) + line(12, 'follower', { [key]: 1 }),
-  })
-
-  test('are checked for one region, whichever each file begins with', async () => {
-    const { verdict, notes } = await analyzeLogs(files('region_id'))
-    expect(verdict).toEqual({ pages: 1, leaders: ['6 11'], violations: [] })
-    expect(notes).toContain('only group 1 was checked')
-    expect(notes).not.toContain('--field cluster=')
-  })
-
-  test('suggest --field cluster= for an unknown field', async () => {
-    expect((await analyzeLogs(files('ring'))).notes).toContain('--field cluster=')
-    const { verdict } = await analyzeLogs(files('ring'), { fields: { cluster: 'ring' } })
-    expect(verdict.violations).toEqual([])
-  })
-})

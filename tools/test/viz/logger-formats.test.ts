@@ -191,17 +191,11 @@ describe('JSON loggers', () => {
     )
   })
 
-  test('stops checking a file that mixes unnamed servers or Raft groups', () => {
+  test('stops checking a file that mixes unnamed servers', () => {
     const start = { msg: 'started', term: 0 }
     const vote = { msg: 'voted', term: 1, voted_for: 'a' }
     expect(parse(json, [start, vote])[1]).not.toHaveProperty('isProse')
     expect(parse(json, [start, start, vote])[2]).toHaveProperty('isProse', true)
-    expect(
-      parse(
-        json,
-        [1, 2].map((group) => ({ ...vote, group })),
-      ),
-    ).toMatchObject([{ event: 'vote' }, { event: 'other' }])
   })
 
   test('returns valid records for arbitrary values', () => {

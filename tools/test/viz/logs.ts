@@ -1,6 +1,6 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { Readable } from 'node:stream'
 import { onTestFinished } from 'vitest'
 import {
@@ -26,6 +26,15 @@ export function newTempDir(): string {
   const path = mkdtempSync(join(tmpdir(), 'viz test '))
   onTestFinished(() => rmSync(path, { recursive: true, force: true }))
   return path
+}
+
+export function directoryOf(files: Record<string, string | Buffer>): string {
+  const root = newTempDir()
+  for (const [name, content] of Object.entries(files)) {
+    mkdirSync(dirname(join(root, name)), { recursive: true })
+    writeFileSync(join(root, name), content)
+  }
+  return root
 }
 
 export function logInput(text: string | Buffer, name = 'The log') {

@@ -25,6 +25,8 @@ async function readRows(files: Files): Promise<Row[][]> {
       test: name,
       rows: 1,
       isStarted: false,
+      leftOut: 0,
+      analyzeOnly() {},
       serverNames: new Map(),
       add: (event, bytes, location) =>
         rows.push({ ...event, ...location, raw: `${bytes}` }),
@@ -44,7 +46,7 @@ async function readRows(files: Files): Promise<Row[][]> {
       onBytes: ignore,
     })
   }
-  await addTimelines(segments, runs, ignore)
+  await addTimelines(segments, runs, ignore, { allLines: true })
   return timelines
 }
 

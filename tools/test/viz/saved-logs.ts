@@ -1,4 +1,5 @@
 /** Generates cluster logs, and the forms in which operators save them. */
+import { basename } from 'node:path'
 import { type WriteOptions, writeTimelines } from '../../src/viz/index.ts'
 import { logInput, newTempDir } from './logs.ts'
 import { election } from './synthetic-etcd.ts'
@@ -237,7 +238,7 @@ export function memberFiles(lines: readonly Line[]): Files {
 
 export async function analyzeLogs(files: Files, options: Partial<WriteOptions> = {}) {
   const inputs = Object.entries(files).map(([name, text]) => logInput(text, name))
-  const { pages, problems } = await writeTimelines({
+  const { pages, problems, unread } = await writeTimelines({
     inputs,
     outDir: newTempDir(),
     ...options,
@@ -253,11 +254,12 @@ export async function analyzeLogs(files: Files, options: Partial<WriteOptions> =
       violations: violations.map(({ invariant }) => invariant),
     },
     times: terms.map(({ time }) => time),
-    rows: pages.reduce((sum, { events }) => sum + events, 0),
+    rows: pages.reduce((sum, { events, leftOut }) => sum + events + leftOut, 0),
     evidence: violations.flatMap(({ evidence }) => evidence),
     warnings: pages.flatMap(({ analysis }) =>
       analysis.warnings.map(({ message }) => message),
     ),
     notes: problems.join('\n'),
+    unread: unread.map(({ file, line }) => `${basename(file)}:${line}`),
   }
 }

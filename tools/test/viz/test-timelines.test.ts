@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { beginFault } from '../../src/simulator/faults/index.ts'
@@ -24,7 +24,7 @@ test('our own logs get the same page by the short path as by the general one', a
   writeFileSync(log, `${run}${learnersLine}\n{"time":401,"test":"cut off`)
   const [general = ''] = await writeLogTimelines(log, folder)
   const expected = readFileSync(new URL(general), 'utf8')
-  writeFileSync(new URL(general), '')
+  rmSync(new URL(general))
   expect(await writeTestTimelines(log, folder)).toEqual([general])
   const { html, timeline } = await readPage(new URL(general))
   expect(timeline.header).toMatchObject({ status: 'pass', skipped: 1 })

@@ -116,7 +116,7 @@ function evidenceLine(
 
 /** Which invariants were violated, which were not, and which the log cannot decide. */
 export function coverage(
-  { violations, warnings, checked, unchecked }: Analysis,
+  { violations, warnings, checked, unchecked, unread }: Analysis,
   { status }: Pick<TimelineHeader, 'status' | 'failure'> = {
     status: 'log',
     failure: null,
@@ -146,6 +146,12 @@ export function coverage(
       isClean ? 'clean' : 'muted',
       passedNames,
     ),
-    ...renderGroup('Not checked: this log lacks the evidence', 'muted', unchecked),
+    ...renderGroup(
+      unread
+        ? `Unknown: line ${unread.line} of ${escapeControlChars(unread.file)} couldn't be read`
+        : 'Not checked: this log lacks the evidence',
+      unread ? 'suspect' : 'muted',
+      unchecked,
+    ),
   )
 }

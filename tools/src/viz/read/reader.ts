@@ -6,6 +6,7 @@ import { Demultiplexer } from './demultiplexer.ts'
 import { pattern } from './formats/pattern.ts'
 import { LogCollector } from './order/collector.ts'
 import type { StreamOptions } from './stream.ts'
+import type { UnreadLines } from './unread-lines.ts'
 import { Unwrapper } from './unwrap/unwrapper.ts'
 
 interface ReadOptions extends StreamOptions {
@@ -27,6 +28,7 @@ interface ReadResult {
   readonly notes: readonly string[]
   /** An explanation, in case the log has no events. */
   readonly other: string
+  readonly unread: UnreadLines
 }
 
 /** Reads one input in any supported format. */
@@ -43,6 +45,8 @@ export async function readLog(
   let lineNumber = 0
   try {
     for await (const lines of readLines(source, options.limits)) {
+      const last = lines.findLastIndex(({ length }) => length > 0)
+      if (last !== -1) demux.unread.lastLine = lineNumber + last + 1
       demux.take(unwrapper.take(lines.map((bytes) => ({ bytes, number: ++lineNumber }))))
       await options.onBytes(lines.reduce((bytes, line) => bytes + line.length + 1, 0))
     }
@@ -60,5 +64,6 @@ export async function readLog(
   return {
     notes: [...new Set([...unwrapper.notes(), ...demux.notes])],
     other: demux.other.describe(),
+    unread: demux.unread,
   }
 }

@@ -9,8 +9,10 @@ import type { Segment } from './cluster/track.ts'
 import { FormatDetector } from './detect.ts'
 import type { FormatOptions } from './formats/format.ts'
 import { invalidEventReason } from './ndjson.ts'
+import { plainText } from './plain-text.ts'
 import type { RunRegistry } from './runs.ts'
 import { TestLogReader } from './test-log.ts'
+import type { UnreadLines } from './unread-lines.ts'
 import type { UnrecognizedFile } from './unrecognized-file.ts'
 import type { InputLine, LineSource } from './unwrap/layer.ts'
 
@@ -34,8 +36,7 @@ interface StreamContext {
   readonly file: string
   readonly source: LineSource | undefined
   readonly other: UnrecognizedFile
-  /** The Raft groups that earlier streams show. */
-  readonly groups: Set<string>
+  readonly unread: UnreadLines
 }
 
 /** Buffers a file's or program's lines until their format is known, then reads them. */
@@ -96,8 +97,8 @@ export class LogStream {
   }
 
   /** Null for a test log. */
-  serverLog(segments: readonly Segment[]): ServerLog | null {
-    return this.reader instanceof FormatReader ? this.reader.serverLog(segments) : null
+  serverLogs(segments: readonly Segment[]): ServerLog[] | null {
+    return this.reader instanceof FormatReader ? this.reader.serverLogs(segments) : null
   }
 
   notes(): string[] {
@@ -105,9 +106,12 @@ export class LogStream {
   }
 
   private skipSample(): void {
+    const { other, unread } = this.context
     for (const { bytes, number } of this.lines.splice(0)) {
       if (bytes.length === 0) continue
-      this.context.other.add(bytes.toString('utf8'))
+      const text = plainText(bytes.toString('utf8'))
+      other.add(text)
+      unread.addUnknown(text, number, this.source !== undefined)
       this.options.onSkip(this.source ? null : invalidEventReason(bytes), number)
     }
     this.sampleBytes = 0
@@ -115,21 +119,17 @@ export class LogStream {
 
   private createReader(): FormatReader | TestLogReader {
     const { options, source } = this
-    const { file, other, groups } = this.context
+    const { file, other, unread } = this.context
     const origin = { file }
     const { runs, onSkip, onTest } = options
     const { format = TEST_LOG } = this.detector
     if (typeof format !== 'string') {
-      const group = format.chooseGroup?.(
-        this.lines.map(({ bytes }) => decodeLine(bytes).fields ?? {}),
-        options,
-        groups,
-      )
       const hasPayloads = this.lines.at(-1)?.isText ?? false
-      return new FormatReader(origin, format, { ...options, group, hasPayloads })
+      return new FormatReader(origin, format, { ...options, unread, hasPayloads })
     }
     const hasSiblings = options.hasSiblings || source !== undefined
     const events = new NativeEventRouter(origin, runs, format, hasSiblings, onTest)
-    return new TestLogReader({ file, runs, events, other, onSkip })
+    const { isRecognized } = this
+    return new TestLogReader({ file, runs, events, other, unread, isRecognized, onSkip })
   }
 }

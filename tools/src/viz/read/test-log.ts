@@ -15,6 +15,7 @@ import { plainText } from './plain-text.ts'
 import { RpcLineParser } from './rpc-lines.ts'
 import type { RunRegistry } from './runs.ts'
 import { TerminalReader } from './terminal.ts'
+import type { UnreadLines } from './unread-lines.ts'
 import type { UnrecognizedFile } from './unrecognized-file.ts'
 import type { InputLine } from './unwrap/layer.ts'
 
@@ -23,6 +24,9 @@ interface TestLogOptions {
   readonly runs: RunRegistry
   readonly events: NativeEventRouter
   readonly other: UnrecognizedFile
+  readonly unread: UnreadLines
+  /** False if it gets the lines only because no format matched them. */
+  readonly isRecognized: boolean
   readonly onSkip: SkipHandler
 }
 
@@ -46,7 +50,7 @@ export class TestLogReader {
   }
 
   take({ bytes, number }: InputLine): void {
-    const { events, file, other, onSkip } = this.options
+    const { events, file, other, unread, isRecognized, onSkip } = this.options
     const decoded = bytes.toString('utf8')
     const message = this.rpcParser.parse(bytes, decoded)
     if (message) {
@@ -63,6 +67,9 @@ export class TestLogReader {
       if (this.terminalReader.take(text, location)) return
       if (this.goReader.take(text, bytes, location)) return
       other.add(text)
+      if (!fields) unread.addInvalidJson(text, number)
+      // A test may print anything, and its report quotes roles and terms.
+      if (!isRecognized || fields?.event !== undefined) unread.addUnknown(text, number)
     }
     onSkip(invalidEventReason(bytes), number)
   }

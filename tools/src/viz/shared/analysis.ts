@@ -46,4 +46,6 @@ export interface Analysis {
   /** The invariants that this log has the evidence to check, and the rest. */
   readonly checked: readonly string[]
   readonly unchecked: readonly string[]
+  /** A skipped line that looks like Raft's. With one, only a violation is a result. */
+  readonly unread?: { readonly file: string; readonly line: number }
 }

@@ -1,3 +1,6 @@
+import { join } from 'node:path'
+import { isUsersFile } from './page-file.ts'
+
 const MAX_NAME_LENGTH = 100
 
 /** Windows device names, which are reserved with any extension, and the index page. */
@@ -16,17 +19,32 @@ export function slugify(text: string): string {
   return RESERVED_NAME.test(slug) ? `test-${slug}` : slug
 }
 
-/** Hands out unique page file names within a directory. */
+/** Hands out unique page file names within a directory, avoiding the user's own files. */
 export class FileNames {
+  private readonly directory: string
   private readonly usedNames = new Set<string>()
   /** The numeric suffix to try next for each base name. */
   private readonly nextNumber = new Map<string, number>()
 
+  constructor(directory: string) {
+    this.directory = directory
+  }
+
   take(test: string, suffix: string | undefined): string {
-    const base = suffix ? `${slugify(test)}-${slugify(suffix)}` : slugify(test)
+    return this.takeFree(suffix ? `${slugify(test)}-${slugify(suffix)}` : slugify(test))
+  }
+
+  takeIndex(): string {
+    return this.takeFree('index')
+  }
+
+  private takeFree(base: string): string {
     let count = this.nextNumber.get(base) ?? 1
     let name = count === 1 ? base : `${base}-${count}`
-    while (this.usedNames.has(name)) {
+    while (
+      this.usedNames.has(name) ||
+      isUsersFile(join(this.directory, `${name}.html`))
+    ) {
       count += 1
       name = `${base}-${count}`
     }

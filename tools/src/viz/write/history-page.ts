@@ -1,12 +1,13 @@
-import { writeFileAtomic } from '../../cli/atomic-write.ts'
 import type { HistoryPicture } from '../../histories/picture.ts'
 import { escapeControlChars } from '../shared/text.ts'
 import { render } from './page.ts'
+import { writePageFile } from './page-file.ts'
 
 /** Writes a history diagram as a standalone page. */
 export async function writeHistoryPage(
   file: string,
   picture: HistoryPicture,
+  isPrivate = false,
 ): Promise<void> {
   const data = JSON.stringify(picture, (_, value) =>
     typeof value === 'string' ? escapeControlChars(value) : value,
@@ -17,5 +18,5 @@ export async function writeHistoryPage(
     // A literal `</script>` in the data would close the script element.
     picture: data.replaceAll('<', '\\u003c'),
   })
-  await writeFileAtomic(file, [html])
+  await writePageFile(file, [html], isPrivate)
 }

@@ -1,10 +1,10 @@
 import { basename } from 'node:path'
-import { writeFileAtomic } from '../../cli/atomic-write.ts'
 import type { Analysis } from '../shared/analysis.ts'
 import type { RunStatus, TimelineHeader } from '../shared/page-format.ts'
 import { escapeControlChars, shorten } from '../shared/text.ts'
 import { verdict, violationsBeyond } from '../shared/verdict.ts'
 import { render } from './page.ts'
+import { writePageFile } from './page-file.ts'
 
 const MAX_FAILURE_LENGTH = 300
 
@@ -18,6 +18,8 @@ export interface TimelinePage {
   /** The page's path. */
   readonly file: string
   readonly events: number
+  /** How many unrecognized lines were analyzed, but aren't in the page. */
+  readonly leftOut: number
   readonly terms: number
   readonly leaderChanges: number
   /** The row of the event that failed the test. */
@@ -31,13 +33,14 @@ export async function writeIndex(
   file: string,
   pages: readonly TimelinePage[],
   skipped: number,
+  isPrivate: boolean,
 ): Promise<void> {
   const html = await render('index', {
     summary: summarizePages(pages),
     skipped: skipped > 0 ? skippedText(skipped) : '',
     pages: pages.map(toTableRow),
   })
-  await writeFileAtomic(file, [html])
+  await writePageFile(file, [html], isPrivate)
 }
 
 function toTableRow(page: TimelinePage): object {

@@ -9,6 +9,7 @@ import { escapeControlChars } from '../shared/text.ts'
 import { verdict } from '../shared/verdict.ts'
 import { type Assets, HISTORY_PAGE, loadAssets, TIMELINE_PAGE } from './assets.ts'
 import type { Compressor } from './chunks.ts'
+import { writePageFile } from './page-file.ts'
 import type { RunBuilder } from './run.ts'
 
 /** A multiple of 3, so that base64 chunks have no padding and can be concatenated. */
@@ -17,6 +18,7 @@ const BASE64_CHUNK_BYTES = 3 * 256 * 1024
 export interface PageOptions {
   readonly run: RunBuilder
   readonly file: string
+  readonly isPrivate: boolean
   readonly packer: Compressor
   /** The shared script and stylesheet, or null to inline them. */
   readonly shared: SharedAssets | null
@@ -38,7 +40,7 @@ export async function writePage(options: PageOptions): Promise<TimelineHeader> {
     for (const chunk of run.raw.packed) yield* base64Comment(await chunk)
     yield after
   }
-  await writeFileAtomic(file, chunks())
+  await writePageFile(file, chunks(), options.isPrivate)
   return header
 }
 

@@ -6,18 +6,23 @@ import type {
   StreamParser,
 } from '../formats/format.ts'
 import { SPECIFIC_FORMATS } from '../formats/index.ts'
-import type { JsonOptions } from '../formats/json.ts'
+import { FIRST_GROUP } from '../formats/raft-groups.ts'
 import { DAY_MS } from '../formats/timestamp.ts'
+import { groupBy } from '../group-by.ts'
 import { type Fields, invalidEventReason, parseObject } from '../ndjson.ts'
 import { plainText } from '../plain-text.ts'
+import { showsElection, type UnreadLines } from '../unread-lines.ts'
 import { quoteLine, ROLE_CHANGE } from '../unrecognized-file.ts'
 import { findMessage } from '../unwrap/embedded.ts'
 import type { InputLine } from '../unwrap/layer.ts'
 import { DayCounter, WrapperClock, type WrapperTime } from '../unwrap/wrapper-time.ts'
-import { OrderMonitor } from './order-monitor.ts'
+import { GroupLog, GroupSplitter } from './group-splitter.ts'
+import { groupSuffix } from './names.ts'
+import type { OrderMonitor } from './order-monitor.ts'
 import type { ParsedLine } from './record-buffer.ts'
 import { SegmentBuilder } from './segments.ts'
 import {
+  clusterIdOf,
   drainLines,
   type LogOrigin,
   type Segment,
@@ -31,12 +36,13 @@ const MAX_UNSTAMPED_LINES = 1000
 
 export type SkipHandler = (reason: string | null, line: number) => void
 
-interface ReaderOptions extends JsonOptions {
+interface ReaderOptions extends FormatOptions {
+  readonly unread: UnreadLines
   readonly onSkip: SkipHandler
   readonly onTest?: (test: string) => void
 }
 
-/** The parsed lines of one stream, and what it takes to parse them in another order. */
+/** One Raft group's lines in a stream, and what it takes to parse them in another order. */
 export interface ServerLog {
   readonly format: LogFormat
   readonly options: FormatOptions
@@ -62,6 +68,8 @@ export function decodeLine(
 export class LineParser {
   private readonly format: LogFormat
   readonly parser: StreamParser
+  /** The latest line, unless it was a JSON object. */
+  nonJsonText: string | undefined
 
   constructor(format: LogFormat, options: FormatOptions) {
     this.format = format
@@ -70,6 +78,7 @@ export class LineParser {
 
   parse(bytes: Buffer): LogRecord {
     const { text, fields } = decodeLine(bytes, this.format)
+    this.nonJsonText = fields ? undefined : text
     const embedded = findMessage(this.format, text, fields)
     if (!embedded) return this.parser.parse(text, fields)
     const record = this.parser.parse(embedded.text, embedded.fields)
@@ -79,23 +88,28 @@ export class LineParser {
   }
 }
 
-export function createSegmentBuilder(
-  origin: LogOrigin,
-  format: LogFormat,
-): SegmentBuilder {
+export function createGroupLog(origin: LogOrigin, format: LogFormat): GroupLog {
   const isGeneric = !SPECIFIC_FORMATS.includes(format)
-  return new SegmentBuilder({
-    origin,
-    format: format.name,
-    logFormat: format,
-    isGeneric,
-    test: undefined,
-  })
+  return new GroupLog(
+    new SegmentBuilder({
+      origin,
+      format: format.name,
+      logFormat: format,
+      isGeneric,
+      test: undefined,
+    }),
+  )
 }
 
-export function skipSegments(segments: readonly Segment[], onSkip: SkipHandler): void {
+export function skipSegments(
+  segments: readonly Segment[],
+  { onSkip, unread }: Pick<ReaderOptions, 'onSkip' | 'unread'>,
+): void {
   for (const track of tracksOf(segments)) {
-    for (const { number } of track.lines.drain()) onSkip(null, number)
+    for (const { bytes, number, record } of track.lines.drain()) {
+      unread.addUnknown(bytes.toString(), number, record.time !== undefined)
+      onSkip(null, number)
+    }
   }
 }
 
@@ -109,14 +123,19 @@ function isNestedRecord({ record, bytes }: ParsedLine): boolean {
   return record.msg.startsWith('{"') && bytes.includes('"{\\"')
 }
 
+/** Every server starts as a follower, so saying so hides nothing. */
+const isBanner = (text: string): boolean => !/leader|candidate|vot|":/i.test(text)
+
 /** Parses a stream with one of the formats in ../formats, and buffers it for merging. */
 export class FormatReader {
-  private order = new OrderMonitor()
   private readonly origin: LogOrigin
   private readonly format: LogFormat
+  private readonly isSpecific: boolean
   private readonly options: ReaderOptions
   private readonly lineParser: LineParser
-  private builder: SegmentBuilder
+  private readonly splitter: GroupSplitter
+  /** By the `group` of the finished segments. */
+  private readonly orders = new Map<string | undefined, OrderMonitor>()
   private readonly clock = new WrapperClock()
   private readonly unstampedLines: (ParsedLine & { time: WrapperTime })[] = []
   private readonly days = new DayCounter()
@@ -124,22 +143,26 @@ export class FormatReader {
   private mixesZones = false
   private readonly zoneNotes: string[] = []
   private hasEvents = false
-  /** The first unread line that looks like a change of role, or like a nested record. */
-  private missedLine: string | undefined
+  private nestedRecord: string | undefined
   private firstLine: string | undefined
 
   constructor(origin: LogOrigin, format: LogFormat, options: ReaderOptions) {
     this.origin = origin
     this.format = format
+    this.isSpecific = SPECIFIC_FORMATS.includes(format)
     this.options = options
     this.lineParser = new LineParser(format, options)
-    this.builder = createSegmentBuilder(origin, format)
+    this.splitter = new GroupSplitter((group) => {
+      if (group !== FIRST_GROUP) options.onTest?.(groupSuffix(group))
+      return createGroupLog(origin, format)
+    })
   }
 
   take({ bytes, number, time }: InputLine): void {
     if (bytes === OVERSIZED_LINE) this.options.onSkip(invalidEventReason(bytes), number)
     if (bytes === OVERSIZED_LINE || bytes.length === 0) return
     const parsed = this.lineParser.parse(bytes)
+    if (!this.format.isProse) this.noteIfUnread(parsed, bytes, number)
     const record = time
       ? this.clock.reconcile(parsed, time, bytes)
       : this.withDayOffset(parsed)
@@ -160,27 +183,39 @@ export class FormatReader {
 
   finish(): Segment[] {
     this.flushUnstamped()
-    if (this.mixesZones) this.rebuildOnOneClock()
-    const segments = this.builder.finish()
-    const [first, ...rest] = segments
-    if (!first || rest.length === 0) return segments
-    if (first.test !== undefined || serverIds(first.tracks).size > 0) return segments
-    // Build output before the first test doesn't need a timeline.
-    skipSegments([first], this.options.onSkip)
-    return rest
+    const logs = [...this.splitter.logs.values()]
+    return logs.flatMap((saved, i) => {
+      const log = this.mixesZones ? this.onOneClock(saved) : saved
+      const segments = this.withoutPreamble(log.builder.finish())
+      const tracks = tracksOf(segments)
+      // Unlike the others, the first `group` in a stream needn't be a Raft group.
+      if (i === 0 && logs.length > 1 && !tracks.some(({ lastTerm }) => lastTerm > 0)) {
+        skipSegments(segments, this.options)
+        return []
+      }
+      const group = logs.length > 1 ? clusterIdOf(tracks) : undefined
+      this.orders.set(group, log.order)
+      return segments.map((segment) => ({ ...segment, group }))
+    })
   }
 
-  serverLog(segments: readonly Segment[]): ServerLog {
-    const { format, options, order } = this
+  serverLogs(segments: readonly Segment[]): ServerLog[] {
+    const { format, options } = this
     const { needsSecondPass = false } = this.lineParser.parser
-    return { format, options, order, segments, needsSecondPass }
+    return [...groupBy(segments, ({ group }) => group)].map(([group, ownSegments]) => ({
+      format,
+      options: { ...options, group },
+      order: this.orders.get(group) as OrderMonitor,
+      segments: ownSegments,
+      needsSecondPass,
+    }))
   }
 
   notes(): string[] {
-    const { missedLine, hasEvents, format } = this
+    const { nestedRecord, hasEvents, format } = this
     const notes = [...(this.lineParser.parser.notes?.() ?? []), ...this.zoneNotes]
-    const line = missedLine ?? (hasEvents ? undefined : this.firstLine)
-    if (!line || !SPECIFIC_FORMATS.includes(format)) return notes
+    const line = nestedRecord ?? (hasEvents ? undefined : this.firstLine)
+    if (!line || !this.isSpecific) return notes
     const problem = hasEvents ? 'some of its lines' : 'its lines'
     return [
       ...notes,
@@ -189,15 +224,37 @@ export class FormatReader {
     ]
   }
 
-  private rebuildOnOneClock(): void {
-    const { lines, note } = alignZones(drainLines(this.builder.finish()))
-    this.zoneNotes.push(note)
-    this.order = new OrderMonitor()
-    this.builder = createSegmentBuilder(this.origin, this.format)
-    for (const line of lines) {
-      this.order.add(line)
-      this.builder.add(line)
+  private noteIfUnread(record: LogRecord, bytes: Buffer, number: number): void {
+    const { event, msg, role, isProse, groups } = record
+    const { unread, hasPayloads } = this.options
+    const isUncheckedWin = isProse && event === 'role' && role === 'Leader'
+    if (isUncheckedWin || groups?.length === 0) unread.add(bytes.toString(), number)
+    else if (event === 'other') {
+      const text = this.lineParser.nonJsonText
+      if (text !== undefined && !hasPayloads) unread.addInvalidJson(text, number)
+      // We know which of a library's lines matter, but not which of another program's.
+      const isMissed = this.isSpecific
+        ? ROLE_CHANGE.test(msg)
+        : text !== undefined && showsElection(text) && !isBanner(text)
+      if (isMissed) unread.add(text ?? bytes.toString(), number)
     }
+  }
+
+  private withoutPreamble(segments: Segment[]): Segment[] {
+    const [first, ...rest] = segments
+    if (!first || rest.length === 0) return segments
+    if (first.test !== undefined || serverIds(first.tracks).size > 0) return segments
+    // Build output before the first test doesn't need a timeline.
+    skipSegments([first], this.options)
+    return rest
+  }
+
+  private onOneClock({ builder }: GroupLog): GroupLog {
+    const { lines, note } = alignZones(drainLines(builder.finish()))
+    this.zoneNotes.push(note)
+    const log = createGroupLog(this.origin, this.format)
+    for (const line of lines) log.add(line)
+    return log
   }
 
   private flushUnstamped(): void {
@@ -206,14 +263,12 @@ export class FormatReader {
   }
 
   private add(line: ParsedLine): void {
-    const { event, msg, test = '' } = line.record
+    const { event, test = '' } = line.record
     if (event === 'test-start') this.options.onTest?.(test)
     this.firstLine ??= cite(line)
     if (event !== 'other') this.hasEvents = true
-    else if (!this.missedLine && (ROLE_CHANGE.test(msg) || isNestedRecord(line)))
-      this.missedLine = cite(line)
-    this.order.add(line)
-    this.builder.add(line)
+    else if (isNestedRecord(line)) this.nestedRecord ??= cite(line)
+    this.splitter.add(line)
   }
 
   private withDayOffset(record: LogRecord): LogRecord {

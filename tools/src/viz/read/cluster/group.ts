@@ -14,6 +14,7 @@ import {
 import { siblingLocation } from './names.ts'
 import {
   byTime,
+  clusterIdOf,
   earliestStart,
   latestEnd,
   programOf,
@@ -76,8 +77,11 @@ export function groupSegments(
 function assumptions(clusters: readonly Group[]): string[] {
   const isJoinAssumed = ({ segments, tracks }: Group) =>
     segments.length > 1 && linkedParts(tracks).length > 1
+  const byId = groupBy(clusters, ({ clusterId }) => clusterId)
   const isSplitAssumed = (a: Group) =>
-    clusters.some((b) => a !== b && !areProvenSeparate(a, b))
+    (a.clusterId === undefined ? clusters : byId.get(a.clusterId))?.some(
+      (b) => a !== b && !areProvenSeparate(a, b),
+    )
   return [
     clusters.some(isJoinAssumed) &&
       "assuming that these logs belong to one cluster, although they share no cluster ID and don't all name each other",
@@ -96,7 +100,7 @@ function createGroup(segments: readonly Segment[]) {
     parents: new Set(segments.map(({ origin }) => siblingLocation(origin))),
     origins: new Set(segments.map(({ origin }) => origin)),
     program: segments.map(programOf).find(Boolean),
-    clusterId: tracks.find(({ clusterId }) => clusterId !== undefined)?.clusterId,
+    clusterId: clusterIdOf(tracks),
     start: earliestStart(tracks),
     end: latestEnd(tracks),
     lastTerm: tracks.reduce((term, track) => Math.max(term, track.lastTerm), 0),
@@ -105,18 +109,27 @@ function createGroup(segments: readonly Segment[]) {
 
 /** Orders pairs by directory, then by how similar their names are, then by start time. */
 function closestPairs(segments: readonly Segment[]): Segment[][] {
-  const items = segments.map((segment) => ({
+  const items = segments.map((segment, position) => ({
     segment,
+    position,
+    clusterId: clusterIdOf(segment.tracks),
     parent: siblingLocation(segment.origin),
     words:
       `${segment.origin.file} ${segment.origin.container}`.match(/\d+|\p{L}+/gu) ?? [],
     start: earliestStart(segment.tracks),
   }))
+  // Different IDs never join, and a log may have thousands of Raft groups.
+  const byId = groupBy(items, ({ clusterId }) => clusterId)
+  const partnersOf = (id: string | undefined) =>
+    id === undefined
+      ? items
+      : [id, undefined]
+          .flatMap((key) => byId.get(key) ?? [])
+          .sort((a, b) => a.position - b.position)
   return items
-    .flatMap((a, i) =>
-      items
-        .slice(i + 1)
-        .filter((b) => b.segment.origin !== a.segment.origin)
+    .flatMap((a) =>
+      partnersOf(a.clusterId)
+        .filter((b) => b.position > a.position && b.segment.origin !== a.segment.origin)
         .map((b) => ({
           pair: [a.segment, b.segment],
           parent: Number(a.parent !== b.parent),

@@ -12,7 +12,10 @@ export function identifyByHost(logs: readonly ServerLog[]): void {
     ({ host, segments }) =>
       host && !/^localhost\b/.test(host) && segments[0]?.test === undefined,
   )
-  const byHost = groupBy(logsWithHost, ({ host, format }) => `${format.name} ${host}`)
+  const byHost = groupBy(
+    logsWithHost,
+    ({ host, format, options }) => `${format.name} ${options.group} ${host}`,
+  )
   for (const hostLogs of byHost.values()) {
     hostLogs.sort((a, b) => a.order.start - b.order.start)
     const [{ host, segments }] = hostLogs as [ServerLog]

@@ -63,6 +63,9 @@ export function timelineName(segments: readonly Segment[]): string {
   return (directories.size === 1 && basename(directory)) || 'cluster'
 }
 
+export const groupSuffix = (group: string | undefined): string =>
+  group === undefined ? '' : ` (group ${group})`
+
 /** Maps the IDs in a log to server numbers. Small numeric IDs keep their value. */
 export class ServerNumbers {
   private readonly numbers = new Map<string, number>()

@@ -2,7 +2,7 @@ import { groupBy } from '../group-by.ts'
 import { LeaderMentions } from './leader-mentions.ts'
 import type { ClusterRecord, ParsedLine } from './record-buffer.ts'
 import { RerunMonitor } from './reruns.ts'
-import { type Segment, Track } from './track.ts'
+import { clusterIdOf, type Segment, Track } from './track.ts'
 
 /** More than this suggests that a request ID was mistaken for the server. */
 const MAX_SERVERS = 64
@@ -114,7 +114,7 @@ export class SegmentBuilder {
   private endTest(): void {
     const { tracks, test } = this
     let server = tracks.find((track) => track.server !== undefined)?.server
-    let clusterId = tracks.find((track) => track.clusterId !== undefined)?.clusterId
+    let clusterId = clusterIdOf(tracks)
     let program = tracks.find((track) => track.program !== undefined)?.program
     const clusterIds = new Map<string | undefined, string | undefined>()
     const clusters = groupBy(tracks, (track) => {

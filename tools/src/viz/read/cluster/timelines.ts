@@ -1,18 +1,25 @@
 /** Turns the buffered logs of all inputs into one run per cluster or test. */
 import type { RunEvent } from '../../shared/event.ts'
+import { serve } from '../formats/serve.ts'
 import type { RunRegistry } from '../runs.ts'
 import { replaceAddresses } from './addresses.ts'
 import { EventConverter } from './events.ts'
 import { groupSegments } from './group.ts'
 import { missedLeaderNotes } from './leader-mentions.ts'
 import { mergeSegments } from './merge.ts'
-import { identifyServers, ServerNumbers, timelineName } from './names.ts'
+import { groupSuffix, identifyServers, ServerNumbers, timelineName } from './names.ts'
 import { TEST_LOG } from './native-events.ts'
 import { splitRecreated } from './recreated.ts'
 import { rerunNotes } from './reruns.ts'
+import { TraceFinder } from './stack-traces.ts'
 import { programOf, type Segment } from './track.ts'
 
 const BATCH_LINES = 2000
+
+export interface TimelineOptions {
+  /** Includes the unrecognized lines of other programs' logs, which may hold secrets. */
+  readonly allLines?: boolean | undefined
+}
 
 /**
  * @param drain waits for the output to catch up.
@@ -22,6 +29,7 @@ export async function addTimelines(
   segments: readonly Segment[],
   runs: RunRegistry,
   drain: () => Promise<void>,
+  { allLines = false }: TimelineOptions = {},
 ): Promise<string[]> {
   replaceAddresses(segments)
   const notes = identifyServers(segments)
@@ -33,12 +41,13 @@ export async function addTimelines(
   for (const group of groups) {
     const program = programIn(group)
     const suffix = program && programs.size > 1 ? ` (${program})` : ''
-    const name = timelineName(group) + suffix
-    if (clusters.length > 1 && clusters.includes(group)) {
+    const raftGroup = group.find((segment) => segment.group)?.group
+    const name = timelineName(group) + suffix + groupSuffix(raftGroup)
+    if (clusters.length > 1 && group[0]?.test === undefined && !raftGroup) {
       const logs = group.map(({ origin }) => origin.container ?? origin.file)
       notes.push(`${name}: treated as a separate cluster: ${logs.join(', ')}`)
     }
-    const shiftMs = Math.round(await addTimeline(name, group, runs, drain))
+    const shiftMs = Math.round(await addTimeline(name, group, runs, drain, allLines))
     if (shiftMs > 0) {
       notes.push(
         `${name}: some lines are shown up to ${shiftMs} ms after their timestamps, so that effects follow their causes`,
@@ -55,12 +64,17 @@ async function addTimeline(
   group: readonly Segment[],
   runs: RunRegistry,
   drain: () => Promise<void>,
+  allLines: boolean,
 ): Promise<number> {
-  const isNative = !group[0]?.logFormat
+  const { logFormat, test } = group[0] ?? {}
+  const isNative = !logFormat
+  const showsAll = allLines || isNative || logFormat === serve || test !== undefined
+  const traces = new TraceFinder()
   const run = runs.begin(name, isNative ? 'raft' : 'cluster')
   const converter = new EventConverter(name, new ServerNumbers(group, run.serverNames))
   let time = -Infinity
   let shiftMs = 0
+  let lineCount = 0
   let endEvent: RunEvent | undefined
   for (const line of mergeSegments(group)) {
     const { record, bytes, file, number } = line
@@ -74,8 +88,16 @@ async function addTimeline(
         event = { ...endEvent, time, msg: event.msg }
       endEvent = event
     }
-    run.add(event, bytes, { file, line: number })
-    if (run.rows % BATCH_LINES === 0) await drain()
+    if (showsAll || event.event !== 'other' || record.clue)
+      run.add(event, bytes, { file, line: number })
+    else {
+      const shown = traces.take(line)
+      for (const each of shown) run.add(converter.convert(each, time), each.bytes)
+      if (shown.length === 0) run.analyzeOnly(event, bytes)
+      run.leftOut += 1 - shown.length
+    }
+    lineCount += 1
+    if (lineCount % BATCH_LINES === 0) await drain()
   }
   const isWholeTest = group.length === 1 && group[0]?.format === TEST_LOG
   const isTest = run.isStarted || endEvent || isWholeTest

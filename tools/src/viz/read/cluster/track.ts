@@ -154,6 +154,8 @@ export interface Segment {
   /** Any program could have written this format, and several servers may share a process. */
   readonly isGeneric: boolean
   readonly test: string | undefined
+  /** The Raft group's ID, if the stream has several. */
+  readonly group?: string | undefined
   readonly tracks: readonly Track[]
   /** In a generic format: whether the stream shows a leader, or else a line that may. */
   readonly hasLeader?: boolean
@@ -179,6 +181,9 @@ export const latestEnd = (tracks: readonly Track[]): number =>
 
 export const serverIds = (tracks: readonly Track[]): Set<string> =>
   new Set(tracks.flatMap(({ server }) => server ?? []))
+
+export const clusterIdOf = (tracks: readonly Track[]): string | undefined =>
+  tracks.find(({ clusterId }) => clusterId !== undefined)?.clusterId
 
 export const programOf = ({ tracks, origin }: Segment): string | undefined =>
   tracks.find(({ program }) => program)?.program ?? origin.program

@@ -16,6 +16,7 @@ export function blankRecord(): AllFields<LogRecord> {
     server: undefined,
     serverName: undefined,
     clusterId: undefined,
+    groups: undefined,
     program: undefined,
     peers: undefined,
     startsFrom: undefined,

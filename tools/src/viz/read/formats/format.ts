@@ -14,6 +14,8 @@ export interface LogRecord extends RaftFacts<string> {
   readonly serverName?: string
   /** Streams with different cluster IDs get separate timelines. */
   readonly clusterId?: string
+  /** In a stream of several Raft groups: those that the line is about. Empty if unknown. */
+  readonly groups?: readonly string[]
   /** The product, in lower case, if several use this format. Each gets its own timeline. */
   readonly program?: string
   /** Other members that the line names. */
@@ -56,6 +58,8 @@ export interface FormatOptions {
   readonly pattern?: string | undefined
   /** An earlier pass found that several servers write to the stream. */
   readonly isShared?: boolean
+  /** An earlier pass split the stream by Raft group, and these are one group's lines. */
+  readonly group?: string | undefined
   /** The stream is a text log, whose JSON holds commands and other payloads. */
   readonly hasPayloads?: boolean
 }
@@ -94,12 +98,6 @@ export interface LogFormat {
   readonly splitBrainHint?: string
   /** Whether the user's options describe a recognized line, which ends the detection. */
   isRequested?(fields: Fields | null, options: FormatOptions): boolean
-  /** Picks the Raft group to check in a log that may mix several. */
-  chooseGroup?(
-    sample: readonly Fields[],
-    options: FormatOptions,
-    chosen: Set<string>,
-  ): string | undefined
   /** Whether this line, without its container prefix, identifies the format. */
   recognizes(text: string, fields: Fields | null, options: FormatOptions): boolean
   createParser(options: FormatOptions): StreamParser

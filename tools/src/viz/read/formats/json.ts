@@ -1,40 +1,14 @@
 /** JSON lines from ordinary loggers, such as slog, zap, zerolog, pino and structlog. */
 
-import type { Fields } from '../ndjson.ts'
 import { FieldMapper } from './field-mapper.ts'
-import type { FormatOptions, LogFormat } from './format.ts'
-import { StructuredReader } from './structured.ts'
-
-export interface JsonOptions extends FormatOptions {
-  /** The Raft group to check, if the log mixes several. */
-  readonly group?: string | undefined
-}
-
-/**
- * Picks the first Raft group in the sample, or one that is in `chosen`: the servers' logs
- * may begin with different groups, and must agree on one.
- */
-function chooseGroup(
-  sample: readonly Fields[],
-  options: FormatOptions,
-  chosen: Set<string>,
-): string | undefined {
-  const mapper = new FieldMapper(options)
-  const groups = sample.flatMap((fields) => {
-    const { cluster, term, currentTerm } = mapper.read(fields)
-    return (term ?? currentTerm) === undefined ? [] : (cluster ?? [])
-  })
-  const group = groups.find((id) => chosen.has(id)) ?? groups[0]
-  if (group !== undefined) chosen.add(group)
-  return group
-}
+import type { LogFormat } from './format.ts'
+import { GroupReader } from './raft-groups.ts'
 
 export const json: LogFormat = {
   name: 'JSON',
   splitBrainHint:
     'if these logs mix several Raft groups, name the field that tells them apart ' +
     'with --field cluster=NAME',
-  chooseGroup,
   isRequested: (fields, options) =>
     Object.values(options.fields ?? {}).some((name) => fields?.[name] !== undefined),
   recognizes(_text, fields, options) {
@@ -50,9 +24,9 @@ export const json: LogFormat = {
       (msg ?? event) !== undefined
     )
   },
-  createParser(options: JsonOptions) {
+  createParser(options) {
     const mapper = new FieldMapper(options)
-    const reader = new StructuredReader(options.group)
+    const reader = new GroupReader(options.group)
     return {
       parse: (text, fields) =>
         fields ? reader.read(mapper.read(fields), text) : { event: 'other', msg: text },

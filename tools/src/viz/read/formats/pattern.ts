@@ -4,8 +4,8 @@ import { UsageError } from '../../../cli/exit.ts'
 import { FIELDS, type FieldValues, resolveFieldName } from './field-names.ts'
 import type { FormatOptions, LogFormat } from './format.ts'
 import { PROSE_NOTE, ProseReader } from './prose.ts'
+import { GroupReader } from './raft-groups.ts'
 import { statedRole } from './stated-role.ts'
-import { StructuredReader } from './structured.ts'
 import { TestFraming } from './test-framing.ts'
 import { toRecord } from './values.ts'
 
@@ -58,7 +58,7 @@ export const pattern: LogFormat = {
     const extract = patternExtractor(options)
     const framing = new TestFraming()
     let prose = new ProseReader()
-    const reader = new StructuredReader()
+    const reader = new GroupReader(options.group)
     const notes = new Set<string>()
     return {
       parse(line) {

@@ -30,15 +30,9 @@ const MIXED_SERVERS_NOTE =
 export class StructuredReader {
   private readonly terms = new Map<string | undefined, number>()
   private readonly roles = new Map<string | undefined, DraftRecord['role']>()
-  private cluster: string | undefined
   private readonly warnings = new Set<string>()
   private previousWords = ''
   private hasServer = false
-
-  /** @param cluster the Raft group to check; by default, the first. */
-  constructor(cluster?: string) {
-    this.cluster = cluster
-  }
 
   read(values: FieldValues, text: string): LogRecord {
     const words = extractWords(values)
@@ -54,14 +48,6 @@ export class StructuredReader {
       ...values.time,
       server: values.server,
       msg: values.msg ?? values.event ?? text,
-    }
-    this.cluster ??= values.cluster
-    if (values.cluster !== undefined && values.cluster !== this.cluster) {
-      this.warnings.add(
-        `this log mixes Raft groups, and only group ${this.cluster} was checked; split it by group`,
-      )
-      // Each group has its own IDs for the same servers.
-      return toRecord({ ...base, server: undefined, event: 'other' })
     }
     const peer = values.peer ?? (line.event === 'send' ? values.to : values.from)
     const isRaft =

@@ -1,11 +1,7 @@
 /** Collects the logs of all inputs, and repairs those that were saved out of order. */
-import {
-  createSegmentBuilder,
-  LineParser,
-  type ServerLog,
-} from '../cluster/format-reader.ts'
+import { createGroupLog, LineParser, type ServerLog } from '../cluster/format-reader.ts'
 import { identifyByHost } from '../cluster/hosts.ts'
-import { OrderMonitor } from '../cluster/order-monitor.ts'
+import type { OrderMonitor } from '../cluster/order-monitor.ts'
 import type { MergedRecord, ParsedLine } from '../cluster/record-buffer.ts'
 import { drainLines, type LogOrigin, type Segment } from '../cluster/track.ts'
 import { groupBy } from '../group-by.ts'
@@ -22,8 +18,6 @@ const CAUSE_TIED_TIMES = 'their timestamps are tied or step back'
 export class LogCollector {
   readonly notes: string[] = []
   readonly doubts: OrderDoubts = new Map()
-  /** The Raft groups that were chosen from logs that mix several. */
-  readonly groups = new Set<string>()
   private readonly logs: (ServerLog | Segment)[] = []
 
   get size(): number {
@@ -45,7 +39,9 @@ export class LogCollector {
   /** Returns the segments in input order. */
   finish(): Segment[] {
     const all = this.logs.splice(0)
-    const groups = groupExcerpts(all.filter((log) => 'order' in log))
+    const serverLogs = all.filter((log) => 'order' in log)
+    const byRaftGroup = groupBy(serverLogs, ({ options }) => options.group)
+    const groups = [...byRaftGroup.values()].flatMap(groupExcerpts)
     const repaired = new Map(groups.map((group) => [group[0], this.repair(group)]))
     identifyByHost([...repaired.values()])
     const segments = all.flatMap((log) =>
@@ -71,22 +67,21 @@ export class LogCollector {
           `overlapping excerpts of one log, and dropped ${describeRepeats(merged)}`,
       )
     }
-    const builder = createSegmentBuilder(originOf(main), main.format)
-    const order = new OrderMonitor()
+    const rebuilt = createGroupLog(originOf(main), main.format)
+    const { builder, order } = rebuilt
     const onShared = (notes: string[]) => {
       // Otherwise the first pass has said so already.
       if (main.needsSecondPass) return
       this.notes.push(...notes.map((note) => `${describeOrigin(main)}: ${note}`))
     }
-    for (const line of reparse(main, restored.lines, onShared)) {
-      order.add(line)
-      builder.add(line)
-    }
+    for (const line of reparse(main, restored.lines, onShared)) rebuilt.add(line)
     // Sorting interleaves runs whose clocks repeat, so only the saved order shows them.
     const reruns = restored.isReversed ? undefined : main.segments[0]?.reruns
-    const segments = builder
-      .finish()
-      .map((segment) => (reruns?.hasNewWinner ? { ...segment, reruns } : segment))
+    const segments = builder.finish().map((segment) => ({
+      ...segment,
+      group: main.options.group,
+      ...(reruns?.hasNewWinner && { reruns }),
+    }))
     const [first] = segments[0]?.tracks ?? []
     // Grouping needs to know when the server ran, even if its lines stay out of order.
     if (first && restored.step) first.startTime = Math.min(first.startTime, order.start)

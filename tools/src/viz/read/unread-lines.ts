@@ -1,0 +1,100 @@
+/** Finds the skipped lines that look like Raft's, since any of them may hide a violation. */
+import { basename } from 'node:path'
+import { RAFT_WORDS } from './formats/text.ts'
+import { CLOCK, EPOCH } from './formats/timestamp.ts'
+import { quoteLine, ROLE_CHANGE } from './unrecognized-file.ts'
+
+export interface UnreadLine {
+  readonly file: string
+  readonly line: number
+  /** Shortened, and safe to print. */
+  readonly text: string
+}
+
+/** As a value or in a sentence. Status reports have `leader` as a key. */
+const ROLE_OR_VOTE =
+  /(?:(?<![A-Za-z])(?:[Ll]eader|[Cc]andidate|[Ff]ollower|LEADER|CANDIDATE|FOLLOWER|[Vv]ot(?:e|ed|ing))|[a-z](?:Leader|Candidate|Follower))(?![\w-]|\\?"? ?[:=])/
+const TERM = /(?:\b(?:cur(?:rent)?|new)?_?term\W{0,4}|\bT)\d/i
+const TIME = new RegExp(`${CLOCK}|${EPOCH}`)
+const JSON_START = /^\{ ?"/
+const WHOLE_MESSAGE = /"@?(?:msg|message)" ?: ?"[^"]*" ?[,}]/i
+/** RocksDB and Kafka give their binary files such numbers. */
+const LOG_NAME = /(?<!^\d{6,})\.(?:log|ndjson|jsonl)(?![a-z])/i
+
+/** A log line says what happened early on. A whole document may contain anything. */
+const MAX_SEARCH_LENGTH = 1000
+/** A cut first line, a cut last line, and one that counts. */
+const MAX_KEPT = 3
+
+export const hasLogName = (file: string): boolean => LOG_NAME.test(basename(file))
+
+export function showsElection(line: string): boolean {
+  const text = line.slice(0, MAX_SEARCH_LENGTH)
+  return ROLE_CHANGE.test(text) || (ROLE_OR_VOTE.test(text) && TERM.test(text))
+}
+
+/** How many more braces the text opens than it closes. */
+const openBraces = (text: string): number =>
+  text.split('{').length - text.split('}').length
+
+interface Candidate extends UnreadLine {
+  readonly isWhole: boolean
+}
+
+export class UnreadLines {
+  /** Weaker evidence, which counts only if the file is named like a server's log. */
+  roleMention: UnreadLine | undefined
+  /** The number of the last line that isn't blank. */
+  lastLine = 0
+  private readonly file: string
+  private readonly hasLogName: boolean
+  private readonly missed: Candidate[] = []
+  private readonly corrupt: Candidate[] = []
+
+  constructor(file: string) {
+    this.file = file
+    this.hasLogName = hasLogName(file)
+  }
+
+  /** Takes a line that is known to be about Raft. */
+  add(text: string, line: number): void {
+    this.keep(this.missed, text, line)
+  }
+
+  /** Takes a line of no known format. It may be from a note or a report, not a log. */
+  addUnknown(text: string, line: number, isWrapped = false): void {
+    const start = text.slice(0, MAX_SEARCH_LENGTH)
+    if (!this.roleMention && ROLE_OR_VOTE.test(start))
+      this.roleMention = { file: this.file, line, text: quoteLine(text) }
+    if (!showsElection(start)) return
+    if (isWrapped || this.hasLogName || TIME.test(start) || ROLE_CHANGE.test(start))
+      this.add(text, line)
+  }
+
+  /** Takes a line that isn't valid JSON, from a log whose records are. */
+  addInvalidJson(text: string, line: number): void {
+    if (!JSON_START.test(text) && !(text.includes('":') && openBraces(text) < 0)) return
+    // Only a message that survived can show that the record was about something else.
+    if (RAFT_WORDS.test(text) || !WHOLE_MESSAGE.test(text))
+      this.keep(this.corrupt, text, line)
+  }
+
+  /** Any excerpt of a log may begin and end in mid-line, so those lines get only a note. */
+  finish(hasEvents: boolean): { unread: UnreadLine | undefined; notes: string[] } {
+    if (!hasEvents) return { unread: this.missed[0], notes: [] }
+    const lines = [...this.missed, ...this.corrupt].sort((a, b) => a.line - b.line)
+    const isCut = ({ line, isWhole }: Candidate) =>
+      !isWhole && (line === 1 || line === this.lastLine)
+    const cutLines = new Set(lines.filter(isCut).map(({ line }) => line))
+    return {
+      unread: lines.find((line) => !isCut(line)),
+      notes: [...cutLines].map((line) => `line ${line} is incomplete and was skipped`),
+    }
+  }
+
+  private keep(lines: Candidate[], text: string, line: number): void {
+    if (lines.length >= MAX_KEPT) return
+    const isWhole = JSON_START.test(text) && openBraces(text) === 0
+    lines.push({ file: this.file, line, text: quoteLine(text), isWhole })
+  }
+}
