@@ -147,10 +147,8 @@ export function coverage(
       passedNames,
     ),
     ...renderGroup(
-      unread
-        ? `Unknown: line ${unread.line} of ${escapeControlChars(unread.file)} couldn't be read`
-        : 'Not checked: this log lacks the evidence',
-      unread ? 'suspect' : 'muted',
+      unread ? 'Not checked' : 'Not checked: this log lacks the evidence',
+      'muted',
       unchecked,
     ),
   )
