@@ -66,7 +66,11 @@ describe("a server log's unrecognized lines", () => {
   }
 
   test('are in the page only on request', async () => {
-    const lines = [SECRET, '  password: secret', '{"msg":"login","token":"secret"}']
+    const lines = [
+      SECRET,
+      '  password: secret',
+      '{"msg":"received a login","token":"secret"}',
+    ]
     expect(await pageWith(lines)).toMatchObject({ shown: [], leftOut: 3 })
     expect((await pageWith(lines, true)).shown).toEqual(lines)
   })

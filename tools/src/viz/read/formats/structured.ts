@@ -11,6 +11,7 @@ import {
 } from './event-words.ts'
 import type { FieldValues } from './field-names.ts'
 import type { LogRecord } from './format.ts'
+import { RAFT_WORDS } from './text.ts'
 import { type DraftRecord, toRecord } from './values.ts'
 
 interface ClassifiedLine {
@@ -23,6 +24,9 @@ interface ClassifiedLine {
 
 const PRE_VOTE = /(?<![a-z])pre[-_ ]?(?:vot|candidate|elect)[a-z]*\b(?!"\s*:|=)/i
 const NEW_LEADER = /\b(?:new leader|leader (?:elected|changed?)|elected leader)\b/
+
+/** Any part of a program may send, receive, drop and time out. */
+const EVERYDAY_EVENTS = new Set<EventName>(['send', 'receive', 'drop', 'timer'])
 
 const MIXED_SERVERS_NOTE =
   'this log seems to mix servers without naming them, so it was not fully checked'
@@ -51,8 +55,10 @@ export class StructuredReader {
     }
     const peer = values.peer ?? (line.event === 'send' ? values.to : values.from)
     const isRaft =
-      line.event !== 'note' ||
-      (values.term ?? values.currentTerm ?? values.role) !== undefined
+      (values.term ?? values.currentTerm ?? values.role) !== undefined ||
+      (EVERYDAY_EVENTS.has(line.event)
+        ? (values.event ?? peer) !== undefined || RAFT_WORDS.test(text)
+        : line.event !== 'note')
     const draft: DraftRecord = {
       ...base,
       clusterId: values.cluster,
