@@ -13,7 +13,7 @@ export interface SkippedInput {
   /** How it begins, if it isn't text. */
   readonly head?: Buffer
   readonly unread?: UnreadLine | undefined
-  readonly roleMention?: UnreadLine | undefined
+  readonly weakSign?: UnreadLine | undefined
 }
 
 const MAX_LISTED_FILES = 12
@@ -23,7 +23,10 @@ const ARCHIVE_NAME = /\.(?:zip|7z|bz2|xz|zst|lz4)$/i
 const nameOf = ({ input }: ListedInput): string =>
   typeof input === 'string' ? input : input.name
 const stemOf = (listed: ListedInput): string => logStem(nameOf(listed))
-const patternOf = (listed: ListedInput): string => stemOf(listed).replace(/\d+/g, '#')
+const patternOf = (listed: ListedInput): string =>
+  stemOf(listed)
+    .replace(/\.[a-z]+$/, '')
+    .replace(/\d+/g, '#')
 
 /** One log with events excuses the rest of its directory, or its own rotated files. */
 const familyOf = (listed: ListedInput): LogInput =>
@@ -46,7 +49,7 @@ export function classifySkipped(
     // As n3.log is, beside n1.log and n2.log.
     const isNamedLikeLog = patterns.has(patternOf(listed))
     const isAnotherServer = isNamedLikeLog && !stems.has(stemOf(listed))
-    const line = each.unread ?? (isAnotherServer ? each.roleMention : undefined)
+    const line = each.unread ?? (isAnotherServer ? each.weakSign : undefined)
     const name = nameOf(listed)
     const isUnreadableLog = head && (isNamedLikeLog || mayHoldLog(name, head))
     if (!families.has(familyOf(listed)) || isUnreadableLog) failures.push(message)

@@ -25,6 +25,7 @@ describe('a line of a JSON log', () => {
     ['with a trailing comma', RIVAL.replace('}', ',}')],
     ['glued to another', RIVAL.slice(0, 40) + LAST],
     ['after zeros', '\0'.repeat(8) + RIVAL],
+    ['overwritten with zeros', '\0'.repeat(80)],
     ['in plain text', 'n2: I am the leader of term 1'],
   ])('is unread if it is %s', async (_, line) => {
     expect(await unreadIn(FIRST, line, LAST)).toEqual(['log:2'])
@@ -38,12 +39,18 @@ describe('a line of a JSON log', () => {
     expect(await unreadIn(FIRST, line, LAST)).toEqual([])
   })
 
+  test('is read if it follows the zeros that a rotation leaves', async () => {
+    const log = `${'\0'.repeat(100)}${FIRST}\n${RIVAL}\n`
+    expect((await analyzeLogs({ log })).verdict.violations).toEqual(['Election Safety'])
+  })
+
   test('may be cut if it is the first or the last, but not corrupt', async () => {
     const log = `${RIVAL.slice(9)}\n${FIRST}\n${RIVAL.slice(0, -3)}\n\n`
     const { unread, notes } = await analyzeLogs({ log })
     expect(unread).toEqual([])
     expect(notes).toMatch(/line 1 is incomplete.*line 3 is incomplete/s)
-    expect(await unreadIn(FIRST, RIVAL.replace('}', ',}'))).toEqual(['log:2'])
+    for (const last of [RIVAL.replace('}', ',}'), `?${RIVAL}`, 'n2 is leader in term 1'])
+      expect(await unreadIn(FIRST, last)).toEqual(['log:2'])
   })
 })
 
@@ -67,6 +74,8 @@ describe("a directory's file without events", () => {
   test.each([
     ['west.log', 'west|LEADER|term=2\n'],
     ['west', 'west @ 10:00:03 -> state=StateLeader currentTerm=2\n'],
+    ['west.log', '{"ts":1,"box":"west","epoch":2,"state":"leader"}\n'],
+    ['m3.csv', '10,m3,leader,2\n'],
     ['m0.log.1', 'm0 voted for m1 in term 1\n'],
     ['m3.log', '{"box":"m3","era":2,"is":"leader"}\n'],
   ])('%s is unread if it holds %j', async (name, text) => {

@@ -45,6 +45,7 @@ export async function readLog(
   let lineNumber = 0
   try {
     for await (const lines of readLines(source, options.limits)) {
+      if (lineNumber === 0 && lines[0]) lines[0] = withoutLeadingZeros(lines[0])
       const last = lines.findLastIndex(({ length }) => length > 0)
       if (last !== -1) demux.unread.lastLine = lineNumber + last + 1
       demux.take(unwrapper.take(lines.map((bytes) => ({ bytes, number: ++lineNumber }))))
@@ -66,4 +67,10 @@ export async function readLog(
     other: demux.other.describe(),
     unread: demux.unread,
   }
+}
+
+/** If a log is truncated while it's open, its next line comes after a stretch of zeros. */
+function withoutLeadingZeros(line: Buffer): Buffer {
+  const start = line.findIndex((byte) => byte !== 0)
+  return start > 0 ? line.subarray(start) : line
 }

@@ -1,9 +1,9 @@
 import {
-  decodeLine,
   FormatReader,
   type ServerLog,
   type SkipHandler,
 } from './cluster/format-reader.ts'
+import { decodeLine } from './cluster/line-parser.ts'
 import { NativeEventRouter, TEST_LOG } from './cluster/native-events.ts'
 import type { Segment } from './cluster/track.ts'
 import { FormatDetector } from './detect.ts'

@@ -67,10 +67,10 @@ export class TestLogReader {
       if (this.terminalReader.take(text, location)) return
       if (this.goReader.take(text, bytes, location)) return
       other.add(text)
-      if (!fields) unread.addInvalidJson(text, number)
+      if (!fields) unread.addInvalid(text, number)
       // A test may print anything, and its report quotes roles and terms.
       if (!isRecognized || fields?.event !== undefined) unread.addUnknown(text, number)
-    }
+    } else unread.addLost(`(${bytes})`, number)
     onSkip(invalidEventReason(bytes), number)
   }
 

@@ -1,22 +1,17 @@
 import { OVERSIZED_LINE } from '../../../cli/lines.ts'
-import type {
-  FormatOptions,
-  LogFormat,
-  LogRecord,
-  StreamParser,
-} from '../formats/format.ts'
+import type { FormatOptions, LogFormat, LogRecord } from '../formats/format.ts'
 import { SPECIFIC_FORMATS } from '../formats/index.ts'
+import { json } from '../formats/json.ts'
 import { FIRST_GROUP } from '../formats/raft-groups.ts'
 import { DAY_MS } from '../formats/timestamp.ts'
 import { groupBy } from '../group-by.ts'
-import { type Fields, invalidEventReason, parseObject } from '../ndjson.ts'
-import { plainText } from '../plain-text.ts'
+import { invalidEventReason } from '../ndjson.ts'
 import { showsElection, type UnreadLines } from '../unread-lines.ts'
 import { quoteLine, ROLE_CHANGE } from '../unrecognized-file.ts'
-import { findMessage } from '../unwrap/embedded.ts'
 import type { InputLine } from '../unwrap/layer.ts'
 import { DayCounter, WrapperClock, type WrapperTime } from '../unwrap/wrapper-time.ts'
 import { GroupLog, GroupSplitter } from './group-splitter.ts'
+import { LineParser } from './line-parser.ts'
 import { groupSuffix } from './names.ts'
 import type { OrderMonitor } from './order-monitor.ts'
 import type { ParsedLine } from './record-buffer.ts'
@@ -51,41 +46,6 @@ export interface ServerLog {
   readonly needsSecondPass?: boolean
   /** The host, pod or container that the stream's wrapper names. */
   readonly host?: string | undefined
-}
-
-export function decodeLine(
-  bytes: Buffer,
-  format?: LogFormat,
-): { text: string; fields: Fields | null } {
-  const raw = bytes.toString()
-  const text = plainText(raw)
-  const fields =
-    format?.skim?.(text) ?? parseObject(text === raw ? bytes : Buffer.from(text), text)
-  return { text, fields }
-}
-
-/** Parses the lines of one stream, under whichever logger they were written. */
-export class LineParser {
-  private readonly format: LogFormat
-  readonly parser: StreamParser
-  /** The latest line, unless it was a JSON object. */
-  nonJsonText: string | undefined
-
-  constructor(format: LogFormat, options: FormatOptions) {
-    this.format = format
-    this.parser = format.createParser(options)
-  }
-
-  parse(bytes: Buffer): LogRecord {
-    const { text, fields } = decodeLine(bytes, this.format)
-    this.nonJsonText = fields ? undefined : text
-    const embedded = findMessage(this.format, text, fields)
-    if (!embedded) return this.parser.parse(text, fields)
-    const record = this.parser.parse(embedded.text, embedded.fields)
-    if (!embedded.time || record.time !== undefined) return record
-    const { time, timeResolutionMs } = embedded.time
-    return { ...record, time, timeResolutionMs }
-  }
 }
 
 export function createGroupLog(origin: LogOrigin, format: LogFormat): GroupLog {
@@ -159,7 +119,10 @@ export class FormatReader {
   }
 
   take({ bytes, number, time }: InputLine): void {
-    if (bytes === OVERSIZED_LINE) this.options.onSkip(invalidEventReason(bytes), number)
+    if (bytes === OVERSIZED_LINE) {
+      this.options.onSkip(invalidEventReason(bytes), number)
+      this.options.unread.addLost(`(${bytes})`, number)
+    }
     if (bytes === OVERSIZED_LINE || bytes.length === 0) return
     const parsed = this.lineParser.parse(bytes)
     if (!this.format.isProse) this.noteIfUnread(parsed, bytes, number)
@@ -231,12 +194,12 @@ export class FormatReader {
     if (isUncheckedWin || groups?.length === 0) unread.add(bytes.toString(), number)
     else if (event === 'other') {
       const text = this.lineParser.nonJsonText
-      if (text !== undefined && !hasPayloads) unread.addInvalidJson(text, number)
+      if (text !== undefined) unread.addInvalid(text, number, !hasPayloads)
       // We know which of a library's lines matter, but not which of another program's.
       const isMissed = this.isSpecific
         ? ROLE_CHANGE.test(msg)
         : text !== undefined && showsElection(text) && !isBanner(text)
-      if (isMissed) unread.add(text ?? bytes.toString(), number)
+      if (isMissed) unread.add(text ?? bytes.toString(), number, this.format === json)
     }
   }
 
