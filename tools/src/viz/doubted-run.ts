@@ -1,6 +1,6 @@
-import type { OrderDoubts } from '../read/order/collector.ts'
-import type { Analysis, Violation } from '../shared/analysis.ts'
-import { RunBuilder } from './run.ts'
+import type { OrderDoubts } from './read/order/collector.ts'
+import type { Analysis, Violation } from './shared/analysis.ts'
+import { RunBuilder } from './write/run.ts'
 
 export type UnreadLocation = NonNullable<Analysis['unread']>
 
