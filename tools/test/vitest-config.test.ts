@@ -32,6 +32,8 @@ const FAILS_ONCE = `import { test } from 'vitest'
   test('unsafe', once(unsafe()))
   test('slow', once(new InvariantViolation('Availability', 'no leader')))
   test('undecided', once(Object.assign(unsafe(), { checked })))
+  test('loops', once(Object.assign(new Error('a loop'), { name: 'RunawayError' })))
+  test('unsafe with its own retry', { retry: 2 }, once(unsafe()))
   const shutdown = once(unsafe())
   const scenario = defineScenarios(async (size) => ({ run: new TestRun({ size }), shutdown }))
   scenario('unsafe after a timeout', 3, once(new Error('no leader')))`
@@ -106,11 +108,21 @@ test('CI retries only real-time tests, and lists those that needed it', async ()
   expect(output).toMatch(/only on a retry.*server\.test\.ts > a suite > fails once/)
 })
 
-test('a safety violation in any attempt fails the test', async () => {
-  const output = await run(['part3', '--reporter=verbose'], { CI: 'true' })
+test.each([
+  ['in CI', { CI: 'true' }, '✓'],
+  ['outside CI', {}, '×'],
+])('a safety violation in any attempt fails the test %s', async (_, env, flaky) => {
+  const output = await run(['part3', '--reporter=verbose'], env)
   expect(
     output.match(/[✓×] .*?> [a-z ]+(?= \d)/g)?.map((line) => line.replace(/ .*> /, ' ')),
-  ).toEqual(['× unsafe', '✓ slow', '✓ undecided', '× unsafe after a timeout'])
+  ).toEqual([
+    '× unsafe',
+    `${flaky} slow`,
+    `${flaky} undecided`,
+    '× loops',
+    '× unsafe with its own retry',
+    '× unsafe after a timeout',
+  ])
 })
 
 test('only the editor extension lists exercises and their scenarios', async () => {

@@ -1,0 +1,4 @@
+/** Runs in the test thread, before each test file. */
+import { trackAttempts } from './attempts.ts'
+
+trackAttempts()
