@@ -182,7 +182,7 @@ function standardInput(): LogInput {
   return { name: 'Standard input', stream: process.stdin, isPrivate }
 }
 
-function checkExitCode({ pages, unread }: WrittenTimelines): number {
+function checkExitCode({ pages }: WrittenTimelines): number {
   const analyses = pages.map(({ analysis }) => analysis)
   if (analyses.some(({ violations }) => violations.length > 0)) return EXIT_VIOLATION
   const unchecked = analyses.filter(({ checked }) => checked.length === 0)
@@ -190,8 +190,7 @@ function checkExitCode({ pages, unread }: WrittenTimelines): number {
   const hasUncheckedLeader = unchecked.some(({ terms }) =>
     terms.some(({ leader }) => leader !== null),
   )
-  const isUnknown =
-    unread.length > 0 || hasUncheckedLeader || unchecked.length === analyses.length
+  const isUnknown = hasUncheckedLeader || unchecked.length === analyses.length
   return isUnknown ? EXIT_UNKNOWN : 0
 }
 

@@ -10,18 +10,7 @@ export class DoubtedRun extends RunBuilder {
   unread: UnreadLocation | undefined
 
   override analyze(): Analysis {
-    const analysis = this.withOrderDoubts(super.analyze())
-    if (!this.unread) return analysis
-    const { file, line } = this.unread
-    const { checked, unchecked, violations } = analysis
-    const isViolated = (name: string) =>
-      violations.some(({ invariant }) => invariant === name)
-    return {
-      ...analysis,
-      checked: checked.filter(isViolated),
-      unchecked: [...checked.filter((name) => !isViolated(name)), ...unchecked],
-      unread: { file, line },
-    }
+    return withUnread(this.withOrderDoubts(super.analyze()), this.unread)
   }
 
   /** A falling term is only a warning if the order of the lines is unknown. */
@@ -37,5 +26,22 @@ export class DoubtedRun extends RunBuilder {
       else violations.push(violation)
     }
     return { ...analysis, violations, warnings }
+  }
+}
+
+/** After a line that couldn't be read, only a violation is a result. */
+export function withUnread(
+  analysis: Analysis,
+  unread: UnreadLocation | undefined,
+): Analysis {
+  if (!unread) return analysis
+  const { checked, unchecked, violations } = analysis
+  const isViolated = (name: string) =>
+    violations.some(({ invariant }) => invariant === name)
+  return {
+    ...analysis,
+    checked: checked.filter(isViolated),
+    unchecked: [...checked.filter((name) => !isViolated(name)), ...unchecked],
+    unread: { file: unread.file, line: unread.line },
   }
 }

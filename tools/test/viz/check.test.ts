@@ -69,6 +69,16 @@ test('checkLogs has no limit on pages', { tags: ['slow', 'exhaustive'] }, async 
   expect(await checkLogs(file, { outDir })).toHaveLength(2001)
 })
 
+test('a corrupt line counts in a log of many tests too', { tags: 'slow' }, async () => {
+  const tests = Array.from({ length: 150 }, (_, i) =>
+    logOf({ ...leader(0, 1), test: `t${i}` }, { ...PASS, test: `t${i}` }),
+  )
+  const log = tests.toSpliced(1, 0, '{"time":1,"te\n').join('') + 'noise\n'.repeat(3000)
+  const { exitCode, stdout } = await runViz(log, '--check', '--json')
+  expect(exitCode).toBe(3)
+  expect(JSON.parse(stdout)[0].unchecked).toContain('Election Safety')
+})
+
 test('--json and checkLogs give the same report', async () => {
   const { stdout, file, outDir } = await runViz(SPLIT_BRAIN, '--json')
   const reports = await checkLogs(file, { outDir })
