@@ -45,6 +45,11 @@ export class AutoDetectSource implements HistorySource {
 
   take(line: string, lineNumber: number): void {
     if (line.trim() === '') return
+    if (isZeroedOut(line)) {
+      const reason = `line ${lineNumber} is corrupt: NUL bytes may have replaced an operation`
+      this.left.missing ??= reason
+      this.leftInLog.missing ??= reason
+    }
     if (this.reader) this.reader.take(line, lineNumber)
     else if (/^\s*;/.test(line)) this.hold(line, lineNumber)
     else this.detect(line, lineNumber)
@@ -107,4 +112,10 @@ export class AutoDetectSource implements HistorySource {
     const opensFile = this.left.count === 0 && !text.trimEnd().endsWith('}')
     return opensFile || EDN_FIELD.test(text) ? new EdnSource(this.left) : null
   }
+}
+
+/** A crash can leave a run of zeros in a file. EDN doesn't escape the odd NUL in a string. */
+function isZeroedOut(line: string): boolean {
+  if (!line.includes('\0')) return false
+  return line.includes('\0'.repeat(8)) || line.replace(/"[^"]*"/g, '').includes('\0')
 }

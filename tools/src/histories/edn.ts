@@ -7,7 +7,7 @@ import {
   type RawEvent,
   type SkippedLines,
 } from './source.ts'
-import { isRecord } from './values.ts'
+import { isPair, isRecord } from './values.ts'
 
 /** The bottom of the parser's stack while it is in a vector or a list. */
 const SEQUENCE_KINDS: readonly unknown[] = [0, 1]
@@ -67,7 +67,15 @@ export class EdnSource implements HistorySource {
     fields.type = keywordName(fields.type)
     fields.process = keywordName(fields.process)
     fields.f = keywordName(fields.f)
-    if (typeof fields.time === 'number') fields.time /= NANOSECONDS_PER_MS
+    fields.time = toJsonTime(fields.time)
     this.events.push({ fields, line, format: 'edn' })
   }
+}
+
+/** Nanoseconds become milliseconds, and an `#inst` becomes its text. */
+function toJsonTime(time: unknown): unknown {
+  if (typeof time === 'number') return time / NANOSECONDS_PER_MS
+  if (!isRecord(time)) return time
+  const { '#integer': digits, '#tagged': tagged } = time
+  return isPair(tagged) ? tagged[1] : Number(digits) / NANOSECONDS_PER_MS
 }

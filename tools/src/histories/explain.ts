@@ -33,6 +33,19 @@ export function explainCheckResult(
   ]
 }
 
+/** Why the verdict is unknown. */
+export function explainUnknown({
+  reason,
+  linearizableOnlyIn,
+}: HistoryCheckResult): string {
+  if (!linearizableOnlyIn) return `not enough ${reason}`
+  return (
+    'the history looks like several files joined together, and is linearizable only in ' +
+    `${linearizableOnlyIn}. If the clients share a clock, sort the events by "time". ` +
+    'If the events are already in their true order, remove "time"'
+  )
+}
+
 function explainAnomaly({ reason, operation, before }: Anomaly): string[] {
   const operations = before ? [before, operation] : [operation]
   return [reason, ...operations.map((involved) => `  ${formatOperation(involved)}`)]

@@ -31,7 +31,7 @@ export function failedWriteHint(
     const all = [...operations, ...pending].sort((a, b) => a.invokedAt - b.invokedAt)
     const limits = { ...options.limits, maxSteps: MIN_STEPS + 2 * all.length }
     const retry = checkLinearizability(
-      { ...history, operations: all, staleReads },
+      { ...history, operations: all, staleReads, inFileOrder: undefined },
       { ...options, limits },
     )
     return (wrongResponse(retry)?.returnedAt ?? Infinity) > read.returnedAt

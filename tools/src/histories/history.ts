@@ -67,6 +67,11 @@ export interface History {
   readonly times: readonly (number | undefined)[]
   /** A key's value before the first write. */
   readonly initial: unknown
+  /**
+   * Set if the file seems to be several joined together. The fields above then follow
+   * the events' times, and a verdict must hold in both orders.
+   */
+  readonly inFileOrder?: Omit<History, 'initial'> | undefined
 }
 
 export function callerName({ process, client }: Operation): string {

@@ -4,6 +4,7 @@ import { type Conventions, inferConventions, isRead, isTuple } from './conventio
 import { atLine } from './error-location.ts'
 import { HistoryBuilder, HistoryError } from './events.ts'
 import type { History } from './history.ts'
+import { mergeBlocksByTime } from './joined.ts'
 import { type HistoryRow, rowToEvent } from './rows.ts'
 import type { RawEvent } from './source.ts'
 import {
@@ -62,22 +63,27 @@ export function normalize(
   const conventions = atLine(file, events[0].line, () =>
     inferConventions(events, model, initial),
   )
-  const builder = new HistoryBuilder()
-  const pendingCalls = new Map<string, HistoryRow>()
   const notes = new Set<string>()
-  events.forEach((event, index) => {
-    if (index % EVENTS_PER_POLL === 0) poll?.()
-    atLine(file, event.line, () => {
-      const row = toRow(event, pendingCalls, conventions, notes)
-      const normalized = rowToEvent(row)
-      builder.add(normalized)
-      if (row.type === 'invoke') pendingCalls.set(normalized.process, row)
-      else pendingCalls.delete(normalized.process)
+  const build = (orderedEvents: readonly RawEvent[]): History => {
+    const builder = new HistoryBuilder()
+    const pendingCalls = new Map<string, HistoryRow>()
+    orderedEvents.forEach((event, index) => {
+      if (index % EVENTS_PER_POLL === 0) poll?.()
+      atLine(file, event.line, () => {
+        const row = toRow(event, pendingCalls, conventions, notes)
+        const normalized = rowToEvent(row)
+        builder.add(normalized)
+        if (row.type === 'invoke') pendingCalls.set(normalized.process, row)
+        else pendingCalls.delete(normalized.process)
+      })
     })
-  })
+    return builder.finish(conventions.initial)
+  }
+  const inFileOrder = build(events)
+  const merged = mergeBlocksByTime(events)
   if (initial === undefined && conventions.initial === '') notes.add(NOTES.emptyString)
   return {
-    history: builder.finish(conventions.initial),
+    history: merged ? { ...build(merged), inFileOrder } : inFileOrder,
     model: conventions.model,
     notes: [...notes],
   }

@@ -8,6 +8,7 @@ import {
   MODELS,
   type ModelName,
 } from './check.ts'
+import { explainUnknown } from './explain.ts'
 import {
   type Condition,
   callerName,
@@ -81,11 +82,13 @@ export interface CheckedHistory {
   readonly history: History
   readonly model: ModelName
   readonly found: HistoryCheckResult
+  /** Why an operation may be missing from the file, if one may be. */
+  readonly missing?: string | null
 }
 
 export function buildHistoryPicture(
   title: string,
-  { history, model, found }: CheckedHistory,
+  { history, model, found, missing = null }: CheckedHistory,
 ): HistoryPicture {
   const result = combineKeys(history, model, found)
   const { operations, key, stuckAt, fault, verdict } = result
@@ -106,7 +109,7 @@ export function buildHistoryPicture(
   return {
     title,
     verdict,
-    summary: summarize(history, result, allOperations.length - visible.length),
+    summary: summarize(history, result, allOperations.length - visible.length, missing),
     lanes: lanes.map((process) => `${clients.get(process) ?? process}`),
     ...(visible[0]?.client !== undefined && { laneNoun: 'client' }),
     bars: visible.map((operation) => toBar(operation, key, lanes, history)),
@@ -192,8 +195,9 @@ function summarize(
   history: History,
   result: HistoryCheckResult,
   hiddenCount: number,
+  missing: string | null,
 ): string {
-  const { verdict, key, fault, operations, longest, reason } = result
+  const { verdict, key, fault, operations, longest } = result
   const keySuffix = key === null ? '' : ` on key ${JSON.stringify(key)}`
   const countText = `${operations.length} operations${keySuffix}`
   const otherKeysCount = history.operations.length - operations.length
@@ -203,7 +207,8 @@ function summarize(
 
   function describeVerdict(): string {
     if (fault) return fault.reason
-    if (verdict === 'unknown') return `The verdict is unknown: not enough ${reason}.`
+    if (verdict === 'unknown')
+      return `The verdict is unknown: ${missing ?? explainUnknown(result)}.`
     if (verdict === 'linearizable') {
       return 'In this order, each operation takes effect between its invocation and return, and every response is correct.'
     }

@@ -13,7 +13,7 @@ export interface HistoryRow {
   readonly f: string
   /** For a list: its prefix. */
   readonly key: string
-  /** In ms; only the order of the rows matters. */
+  /** In ms. The order of the rows decides what happened first. */
   readonly time?: number | undefined
   /** The value written or read. */
   readonly value?: unknown

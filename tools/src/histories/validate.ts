@@ -25,7 +25,7 @@ export const eventSchema = z.object({
   stale: z.literal(true).optional(),
   server: z.int().optional(),
   life: z.int().optional(),
-  // Times only label the diagram, so one that we can't use is no reason to reject.
+  // Times are optional, so one that we can't use is no reason to reject.
   time: z.number().optional().catch(undefined),
 })
 

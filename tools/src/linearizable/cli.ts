@@ -23,13 +23,12 @@ import {
 } from '../cli/print.ts'
 import {
   checkLinearizability,
-  EMPTY_CHECK_RESULT,
-  type HistoryCheckResult,
   MODELS,
   type ModelName,
+  UNKNOWN_CHECK_RESULT,
 } from '../histories/check.ts'
 import { HistoryError } from '../histories/events.ts'
-import { explainCheckResult } from '../histories/explain.ts'
+import { explainCheckResult, explainUnknown } from '../histories/explain.ts'
 import { failedWriteHint } from '../histories/failed-writes.ts'
 import { parseInitial, suggestInitial } from '../histories/initial-value.ts'
 import { HISTORY_LIMITS } from '../histories/limits.ts'
@@ -76,21 +75,13 @@ Exit codes:
   0  every history is linearizable
   1  at least one history is not linearizable
   2  a file is invalid or too large, or an option is invalid
-  3  at least one verdict is unknown: not enough time or memory, or lines may be
-     missing`
+  3  at least one verdict is unknown: not enough time or memory, lines may be
+     missing, or joined files give another verdict when sorted by time`
 
 const EXIT_CODES: Readonly<Record<Verdict, number>> = {
   linearizable: 0,
   'not linearizable': 1,
   unknown: 3,
-}
-
-/**
- * Used when lines may be missing, since a lost write could flip the verdict either way.
- */
-const UNCHECKED_RESULT: HistoryCheckResult = {
-  ...EMPTY_CHECK_RESULT,
-  verdict: 'unknown',
 }
 
 /** About 800 MB: each step takes 24 bytes, and the hash table stays half empty. */
@@ -168,17 +159,19 @@ async function checkFile(file: string, options: Options): Promise<ResultRow | nu
     if (left.count > 0) printError(`${file}: ${describeSkippedLines(left)}`)
     const limits = { deadline, maxSteps: MAX_STEPS }
     const checkOptions = { model, split: options.split, limits }
+    const { missing } = left
+    // A lost write could flip the verdict either way.
     const result =
-      left.missing === null
+      missing === null
         ? checkLinearizability(history, checkOptions)
-        : UNCHECKED_RESULT
+        : { ...UNKNOWN_CHECK_RESULT, operations: history.operations }
     const notes = [...loaded.notes]
     const failedWrite = failedWriteHint(history, result, checkOptions)
     if (failedWrite) notes.push(failedWrite)
     const suggestion = !options.initial && suggestInitial(history, result, checkOptions)
     if (suggestion) notes.push(initialHint(suggestion))
     const ms = Math.round(performance.now() - startedAt)
-    const reason = left.missing ?? (result.reason && `not enough ${result.reason}`)
+    const reason = result.verdict === 'unknown' && (missing ?? explainUnknown(result))
     const row: ResultRow = {
       file,
       verdict: result.verdict,
@@ -189,7 +182,7 @@ async function checkFile(file: string, options: Options): Promise<ResultRow | nu
     }
     if (!options.json) printResult(row, explainCheckResult(result, history.initial))
     if (options.open)
-      await writePicture(file, { history, model, found: result }, options)
+      await writePicture(file, { history, model, found: result, missing }, options)
     return row
   } catch (error) {
     if (error instanceof ReadAbortedError) {

@@ -2,7 +2,7 @@
 import { checkLinearizability } from '../histories/check.ts'
 import { isRead } from '../histories/conventions.ts'
 import { atLine } from '../histories/error-location.ts'
-import { explainCheckResult } from '../histories/explain.ts'
+import { explainCheckResult, explainUnknown } from '../histories/explain.ts'
 import { failedWriteHint } from '../histories/failed-writes.ts'
 import { suggestInitial } from '../histories/initial-value.ts'
 import { NdjsonSource } from '../histories/ndjson.ts'
@@ -28,9 +28,9 @@ export interface CheckHistoryOptions {
 }
 
 export interface Judgement {
-  /** Unknown if the search ran out of time or memory. */
+  /** Unknown if the search hit a limit, or if joined histories' two orders disagree. */
   readonly verdict: 'linearizable' | 'not linearizable' | 'unknown'
-  /** Lines that explain why the history is not linearizable; otherwise empty. */
+  /** Lines that explain the verdict; empty if the history is linearizable. */
   readonly explanation: readonly string[]
   /** The assumptions that the verdict depends on, if there are any. */
   readonly notes?: readonly string[]
@@ -71,6 +71,7 @@ export function checkHistory(
     result.verdict === 'not linearizable'
       ? explainCheckResult(result, history.initial)
       : []
+  if (result.verdict === 'unknown') explanation.push(explainUnknown(result))
   const failedWrite = failedWriteHint(history, result, checkOptions)
   if (failedWrite) explanation.push(failedWrite)
   const hint = initial === undefined && suggestInitial(history, result, checkOptions)
