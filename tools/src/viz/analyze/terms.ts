@@ -79,21 +79,18 @@ export class TermTable {
     const explanations = this.explainer.explain(allElections, name)
     let next = 0
     return terms.flatMap(([term, facts]): TermSummary[] => {
-      const { row, time, votes } = facts
+      const { row, time } = facts
       const elections = electionsOf(facts)
       if (elections.length === 0) return [{ term, row, time, ...NO_ELECTION }]
       return elections.map((election) => {
-        const { server, isWon } = election
+        const { server, isWon, voters = [] } = election
         const { cause, leaderlessMs, isLowerBound } = explanations[next++] as Explanation
-        const voters = votes
-          .filter(({ candidate }) => isWon && candidate === server)
-          .map(({ voter }) => voter)
         return {
           term,
           leader: isWon ? name(server) : null,
           row: isWon ? election.row : row,
           time: isWon ? election.shownTime : time,
-          voters: voters.sort((a, b) => a - b).map(name),
+          voters: voters.toSorted((a, b) => a - b).map(name),
           leaderlessMs: isWon ? leaderlessMs : null,
           isLowerBound: isWon && isLowerBound === true,
           cause: cause?.text ?? NO_CAUSE,
@@ -119,15 +116,15 @@ function electionsOf({ winners, campaigns, votes }: Term): Candidacy[] {
   if (winners.length === 0) return campaigns.slice(0, 1)
   // An inferred term that contradicts a logged one was inferred wrongly.
   const proven = winners.filter(({ isProven }) => isProven)
-  return (proven.length > 0 ? proven : winners).map((winner) =>
-    winner.witness === winner.server ||
-    votes.some(
-      ({ voter, candidate, time }) =>
-        voter === winner.witness &&
-        candidate === winner.server &&
-        winner.time - time <= MAX_VOTE_AGE_MS,
-    )
-      ? winner
-      : { ...winner, isHearsay: true },
-  )
+  return (proven.length > 0 ? proven : winners).map((winner) => {
+    const ownVotes = votes.filter(({ candidate }) => candidate === winner.server)
+    const isFirsthand =
+      winner.witness === winner.server ||
+      ownVotes.some(
+        ({ voter, time }) =>
+          voter === winner.witness && winner.time - time <= MAX_VOTE_AGE_MS,
+      )
+    const voters = ownVotes.map(({ voter }) => voter)
+    return { ...winner, voters, isHearsay: !isFirsthand }
+  })
 }

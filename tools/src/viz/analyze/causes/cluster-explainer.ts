@@ -103,7 +103,13 @@ export class ClusterExplainer implements Explainer {
       const text = `${name(forcedMark.server)} was restarted with a forced new membership`
       return { cause: { text, rows: [forcedMark.row] }, ...UNKNOWN_OUTAGE }
     }
-    const search = findSearch(marks, election, lastTerm, this.marks)
+    const search = findSearch(
+      marks,
+      election,
+      lastTerm,
+      lookback.leader?.server,
+      this.marks,
+    )
     const leader = previousLeader(allMarks, election, lookback, search)
     const loss = leader && this.findLoss(leader, marks, search, election)
     const { text, marks: lines = [] } =
@@ -163,6 +169,7 @@ export class ClusterExplainer implements Explainer {
         (peer === leader || kind === 'shutdown' || kind === 'start') &&
         server !== leader &&
         !isRemoved(server, time) &&
+        !search.isolated.has(server) &&
         this.sharesClock(server, election),
     )
     const skewMs = this.skewMs(leader, election.witness)

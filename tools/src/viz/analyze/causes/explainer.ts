@@ -7,6 +7,8 @@ export interface Election {
   readonly term: number
   readonly server: number
   readonly isWon: boolean
+  /** Those that the log shows to have voted for the winner. */
+  readonly voters?: readonly number[]
   /** When it won or campaigned. */
   readonly row: number
   /** The server that wrote that row, on whose clock `time` is. */
