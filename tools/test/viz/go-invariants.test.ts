@@ -1,8 +1,10 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { seeded } from '../../src/harness/seeded.ts'
+import { writeTimelines } from '../../src/viz/index.ts'
+import { shorten } from '../../src/viz/shared/text.ts'
 import { testAtSizes } from '../sizes.ts'
-import { write } from './logs.ts'
+import { logInput, newTempDir, write } from './logs.ts'
 
 const START_LINES = [0, 1, 2].map((id) => `[${id}] listening at [::]:900${id}`)
 const STOP_LINES = [0, 1, 2].map((id) => `[${id}] becomes Dead`)
@@ -88,6 +90,22 @@ test('a term that decreases is a violation, but only a warning across a restart'
   expect(
     await analyze(...passingTest('TestA', ...before, ...restart, after)),
   ).toMatchObject({ ...CLEAN, warnings: expected })
+})
+
+test('a warning counts the tests that it does not name', async () => {
+  const names = Array.from({ length: 8 }, (_, i) => `TestWithAFairlyLongName${i}`)
+  const lines = [
+    ...names.flatMap((name) => [`=== RUN   ${name}`, `=== PAUSE ${name}`]),
+    ...names.map((name) => `=== CONT  ${name}`),
+    ...names.map(
+      (_, i) => `07:16:21.94620${i} [0] becomes Follower with term=0; log=[]`,
+    ),
+    ...names.map((name) => `--- PASS: ${name} (0.04s)`),
+  ]
+  const inputs = [logInput(`${lines.join('\n')}\n`, 'go.txt')]
+  const { problems } = await writeTimelines({ inputs, outDir: newTempDir() })
+  expect(problems).toEqual([expect.stringMatching(/(Name\d.*){5} and 3 more\)/)])
+  expect(shorten('abcdef', 2)).toBe('ab… (4 more characters)')
 })
 
 test('parallel tests get a warning instead of a verdict, unless they take turns', async () => {

@@ -28,7 +28,8 @@ const ANNOTATION = /^##\[(?:error|warning)\]/
 
 /** The name for lines that come before any test. */
 const NO_TEST = 'log'
-const MAX_NAMES_LENGTH = 120
+const MAX_LISTED_TESTS = 5
+const MAX_NAME_LENGTH = 120
 
 /** Reads the output of `go test -v`, attributing each line to a test by position. */
 export class GoTestReader {
@@ -248,6 +249,10 @@ function withoutAnnotation(text: string): string {
 
 function warning(tests: readonly string[], problem: string, advice: string): string[] {
   if (tests.length === 0) return []
-  const names = shorten(escapeControlChars(tests.join(', ')), MAX_NAMES_LENGTH)
-  return [`${problem} (${names}); ${advice}`]
+  const names = tests
+    .slice(0, MAX_LISTED_TESTS)
+    .map((name) => shorten(escapeControlChars(name), MAX_NAME_LENGTH))
+  const more =
+    tests.length > names.length ? ` and ${tests.length - names.length} more` : ''
+  return [`${problem} (${names.join(', ')}${more}); ${advice}`]
 }
