@@ -1,5 +1,5 @@
 /** Jepsen-style testing: injects faults into real servers and checks linearizability. */
-import { mkdirSync, rmSync } from 'node:fs'
+import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { InvalidArgumentError, Option } from 'commander'
 import { createTempDir } from '../cli/cleanup.ts'
@@ -94,12 +94,12 @@ async function main(): Promise<number> {
   const sandboxDir = namespaceTempDir()
   if (sandboxDir === null) await checkPorts(options, options.servers)
   if (sandboxDir === null && shouldUseNamespaces(options)) return rerunInNamespaces()
-  const failureDir = join(options.outDir, `${part.part}-seed-${options.seed}`)
   const serverProgram = options.mistake
     ? programWithBug(options.mistake, part, sandboxDir ?? createTempDir('raft-chaos-'))
     : part
-  rmSync(failureDir, { recursive: true, force: true })
-  mkdirSync(failureDir, { recursive: true })
+  const failureDir = createNewFolder(
+    join(options.outDir, `${part.part}-seed-${options.seed}`),
+  )
   const ids = Array.from({ length: options.servers }, (_, id) => id)
   const namespaces = sandboxDir === null ? null : new Namespaces(ids)
   if (namespaces?.hasClocks === false) {
@@ -116,6 +116,15 @@ async function main(): Promise<number> {
   const { seed } = options
   await saveShardResult(part.part, cliOptions, { seed, rows: chaosRun.rows, exitCode })
   return exitCode
+}
+
+/** Numbers the name if it's taken: an earlier failure may never happen again. */
+function createNewFolder(name: string): string {
+  for (let number = 1; ; number += 1) {
+    const folder = number === 1 ? name : `${name}-run-${number}`
+    const isNew = mkdirSync(folder, { recursive: true }) !== undefined
+    if (isNew) return folder
+  }
 }
 
 /** @throws UsageError if namespaces were requested but are unavailable. */

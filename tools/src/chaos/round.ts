@@ -24,6 +24,8 @@ export interface RoundOptions {
   readonly clients: PartClients
   /** Starts at 1. Each round uses its own keys. */
   readonly number: number
+  /** Needed if the store isn't empty: the keys get overwritten, and must start absent. */
+  readonly keyPrefix?: string
   /** Returns a fresh random stream on each call. */
   readonly nextStream: () => Random
   readonly clientCount: number
@@ -63,7 +65,7 @@ const CHECK_TIMEOUT_MS = 60_000
 const MAX_STEPS = 16_000_000
 
 export async function runRound(options: RoundOptions): Promise<RoundResult> {
-  const { cluster, number, nextStream, ms } = options
+  const { cluster, number, nextStream, ms, keyPrefix = '' } = options
   // Once a learner's code has thrown, the round has failed, and waiting is pointless.
   const { nextBug } = cluster
   const history = new ClientHistory()
@@ -76,7 +78,7 @@ export async function runRound(options: RoundOptions): Promise<RoundResult> {
   const faults = generateFaultSchedule(nextStream(), capabilities, ms)
   const stopClients = new AbortController()
   const signal = AbortSignal.any([stopClients.signal, nextBug])
-  const keys = KEYS.map((key) => `${key}${number}`)
+  const keys = KEYS.map((key) => `${keyPrefix}${key}${number}`)
   const newClient = (id: number, random: Random) =>
     new RecordedClient({
       cluster,

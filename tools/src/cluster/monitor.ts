@@ -2,6 +2,7 @@
  * The back end of the cluster page. It records a running cluster's events, executes the
  * user's requests, and reports changes.
  */
+import { randomBytes } from 'node:crypto'
 import { existsSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
@@ -83,6 +84,8 @@ export class ClusterMonitor {
   private readonly nextStream: ReturnType<typeof randomStreams>
   private readonly rounds: RoundView[] = []
   private chaosAbort: AbortController | null = null
+  /** Sets this run's keys and failures apart from the user's and from earlier runs'. */
+  private readonly chaosPrefix = `chaos-${randomBytes(4).toString('hex')}-`
   private roundsStarted = 0
   private saveCount = 0
   /** Whether any chaos round has failed. */
@@ -280,6 +283,7 @@ export class ClusterMonitor {
         nextStream,
         signal,
         number: this.roundsStarted,
+        keyPrefix: this.chaosPrefix,
         clientCount: CHAOS_CLIENTS,
         // The first client ID belongs to the console.
         firstClientId: options.servers + 1,
@@ -306,7 +310,7 @@ export class ClusterMonitor {
     this.options.onNotice({ ...notice, faults: faults.length })
     if (problem === null && found.verdict !== 'not linearizable') return
     this.foundViolation = true
-    const name = `round-${number}`
+    const name = `${this.chaosPrefix}round-${number}`
     await writeFileAtomic(
       join(this.options.folder, `${name}.ndjson`),
       toNdjson(rest.rows),

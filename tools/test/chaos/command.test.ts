@@ -1,7 +1,15 @@
 // @module-tag slow
 // @module-tag real-time
 /** Short runs of `npm run chaos` with real processes, on each kind of network. */
-import { readdirSync, readFileSync } from 'node:fs'
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
@@ -56,10 +64,23 @@ function readCommandLine(pid: string): string {
   }
 }
 
-test('a short run over relays is linearizable', async () => {
+test('a short run over relays is linearizable, and keeps an earlier failure', async () => {
+  const outDir = mkdtempSync(join(tmpdir(), 'chaos-'))
+  onTestFinished(() => rmSync(outDir, { recursive: true }))
+  mkdirSync(join(outDir, 'part6-seed-901'))
+  writeFileSync(join(outDir, 'part6-seed-901/round-1.ndjson'), 'an earlier failure')
   const shortRun = ['--minutes', '0.1', '--network', 'relays', '--seed', '901']
-  const { exitCode, stdout, stderr } = await runRound('part6', ...shortRun)
+  const { exitCode, stdout, stderr } = await runRound(
+    'part6',
+    ...shortRun,
+    '--out-dir',
+    outDir,
+  )
   expect(stderr).toBe('')
+  expect(readdirSync(outDir, { recursive: true })).toEqual([
+    'part6-seed-901',
+    'part6-seed-901/round-1.ndjson',
+  ])
   const { done, ...round } = JSON.parse(stdout)
   expect(round).toMatchObject({ round: 1, verdict: 'linearizable', problem: null })
   expect(done).toBeGreaterThan(0)

@@ -159,6 +159,20 @@ test('--chaos injects faults until Ctrl-C', async () => {
   const faultCount = () => events.filter(({ event }) => event === 'fault').length
   await expect.poll(faultCount, LONG_WAIT).toBeGreaterThan(2)
   expect(events).toContainEqual(expect.objectContaining({ event: 'chaos', isOn: true }))
+  // A fixed name could be a user's key, or one that an earlier run left behind.
+  const storedKeys = async () => {
+    const reads = ready.servers.map(async ({ address }) => {
+      const signal = AbortSignal.timeout(1000)
+      return (await fetch(`http://${address}/kv?consistency=stale`, { signal })).text()
+    })
+    const text = await Promise.any(reads).catch(() => '')
+    return text.match(/(?<="key":")[^"]+/g) ?? []
+  }
+  const keys = await vi.waitUntil(async () => {
+    const keys = await storedKeys()
+    return keys.length > 0 && keys
+  }, LONG_WAIT)
+  for (const key of keys) expect(key).toMatch(/^chaos-[0-9a-f]{8}-/)
   command.kill('SIGINT')
   expect((await command).exitCode).toBe(0)
   await expect
