@@ -18,6 +18,7 @@ import { findRepository, showCloneCommands } from './repository.ts'
 import { anchorGlossaryEntries, miniSearch } from './search.ts'
 import { sharedFiles } from './shared-files.ts'
 import { CHAPTERS, GUIDES } from './sidebar.ts'
+import { onlySiteFiles } from './site-files.ts'
 import { sourcePageFor } from './source-pages.ts'
 import { keepInlineCodeWhole } from './whole-words.ts'
 import { withoutNode } from './without-node.ts'
@@ -40,7 +41,8 @@ export default defineConfig({
   cleanUrls: false,
   // Otherwise every page would inline the list of all pages.
   metaChunk: true,
-  srcExclude: ['figures/**', 'public/**'],
+  // Any other directory in docs is a reader's own.
+  srcExclude: ['!(source)/**/*'],
   buildEnd: ({ outDir }) => {
     generatedPages.copyTo(outDir)
     appendFontLicenses(outDir)
@@ -86,6 +88,7 @@ export default defineConfig({
   },
   vite: {
     plugins: [
+      onlySiteFiles(),
       withoutNode(),
       sharedFiles(),
       mistakes(),

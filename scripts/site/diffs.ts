@@ -4,6 +4,8 @@ import { sourcePageFor } from '../../docs/.vitepress/source-pages.ts'
 import { ROOT } from '../../tools/src/cli/root.ts'
 import { compareParts } from '../../tools/src/diff/compare.ts'
 import { renderDiffPage } from '../../tools/src/diff/page.ts'
+import { git } from '../../tools/src/parts/edited.ts'
+import { readReleasedPart } from '../../tools/src/parts/released-part.ts'
 import { chapterDiff, type PartDiff } from './pages.ts'
 
 const SITE_FONT =
@@ -11,13 +13,20 @@ const SITE_FONT =
 
 /** Writes the page of `npm run diff`, with its links pointing at the site's chapters. */
 export function writeDiff({ from, to }: PartDiff, outDir: string): void {
-  const html = renderDiffPage(ROOT, compareParts(ROOT, from, to), {
+  const comparison = compareParts(ROOT, from, to, [from, to].flatMap(ownFiles))
+  const html = renderDiffPage(ROOT, comparison, {
     urlOf: siteUrl,
     home: { text: 'Raft in TypeScript', href: '../../' },
     links: linksFrom(Number(to.slice('part'.length))),
     style: siteStyle(),
   })
   writeFileSync(join(outDir, 'index.html'), html)
+}
+
+/** A part's folder may also hold a reader's keys, logs and data. */
+function ownFiles(part: string): string[] {
+  const tracked = git(ROOT, ['-C', part, 'ls-files', '-z'])
+  return tracked ? tracked.split('\0') : [...readReleasedPart(ROOT, part).files.keys()]
 }
 
 /** The chapter, and the diffs before and after this one. */
