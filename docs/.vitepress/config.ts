@@ -2,6 +2,7 @@ import { mistakes } from 'playground/mistakes'
 import { defineConfig } from 'vitepress'
 import { ROOT } from '../../tools/src/cli/root.ts'
 import { headingAnchor } from '../../tools/src/markdown/anchor.ts'
+import { guardThemeScript } from './blocked-storage.ts'
 import { renderFence } from './fences.ts'
 import { linkGalleryRuns, listGalleryBugs } from './gallery-list.ts'
 import { addGeneratedLinks, type State } from './generated-links.ts'
@@ -89,6 +90,7 @@ export default defineConfig({
   vite: {
     plugins: [
       onlySiteFiles(),
+      guardThemeScript(),
       withoutNode(),
       sharedFiles(),
       mistakes(),

@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { execa } from 'execa'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { ROOT } from '../src/cli/root.ts'
+import { blockStorage } from './browser/block-storage.ts'
 import { pageTest } from './browser/page-test.ts'
 import { ScratchRepo } from './docs/scratch.ts'
 import {
@@ -162,6 +163,13 @@ describe('the open timeline', () => {
     onTestFinished(() => page.close())
     await page.goto(address)
     await page.waitForSelector('body[data-ready]')
+    const blockedPage = await browser.newPage()
+    onTestFinished(() => blockedPage.close())
+    await blockStorage(blockedPage)
+    await blockedPage.goto(address)
+    await blockedPage.waitForSelector('body[data-ready]')
+    await blockedPage.keyboard.press('l')
+    await blockedPage.waitForURL(/[#&]e=\d/)
     // Jump to the last leader's election.
     for (const key of ['l', 'l']) await page.keyboard.press(key)
     await page.waitForURL(/[#&]e=\d/)
@@ -174,6 +182,8 @@ describe('the open timeline', () => {
 
     replaceFile(withLine("throw new Error('too <b>bad')", 'Leader'))
     await page.locator('.failure', { hasText: 'too <b>bad' }).first().waitFor(LONG_WAIT)
+    // Without storage, a page loses only its selection.
+    await blockedPage.locator('.failure').first().waitFor(LONG_WAIT)
 
     // Code that fails to load leaves the page as it was.
     writeFileSync(raftFile, `${source}\n}`)

@@ -1,4 +1,5 @@
 /** Saves what the user has typed in the editor, one draft per part. */
+import type { WebStorage } from 'tools/browser/storage'
 import { z } from 'zod/mini'
 
 const draftSchema = z.object({
@@ -12,10 +13,10 @@ export type Draft = Readonly<z.infer<typeof draftSchema>>
 export class Drafts {
   /** All that there is if the browser's storage is blocked or full. */
   private readonly inMemory = new Map<number, Draft | null>()
-  private readonly storages: readonly (Storage | null)[]
+  private readonly storages: readonly (WebStorage | null)[]
 
   /** @param storages the tab's own, and then the one that outlives the tab. */
-  constructor(...storages: readonly (Storage | null)[]) {
+  constructor(...storages: readonly (WebStorage | null)[]) {
     this.storages = storages
   }
 

@@ -1,8 +1,8 @@
-// Expands folded lines.
+// Expands folded lines. page.ts supplies tryStorage.
 
 // On the site, follow its theme switch.
 if (document.querySelector('nav.site')) {
-  const theme = localStorage.getItem('vitepress-theme-appearance')
+  const theme = tryStorage('localStorage')?.getItem('vitepress-theme-appearance')
   if (theme === 'light' || theme === 'dark')
     document.documentElement.style.colorScheme = theme
 }

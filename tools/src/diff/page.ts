@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import Handlebars from 'handlebars'
+import { tryStorage } from '../browser/storage.ts'
 import { listParts } from '../parts/find.ts'
 import { explainedRanges, readChapterPassages } from './chapter.ts'
 import { enclosingDefinitionFinder, type PartComparison } from './compare.ts'
@@ -136,4 +137,4 @@ function readAsset(name: string): string {
 }
 
 const renderTemplate = Handlebars.compile(readAsset('page.hbs'))
-const PAGE_SCRIPT = readAsset('page.js')
+const PAGE_SCRIPT = `const tryStorage = ${tryStorage}\n${readAsset('page.js')}`

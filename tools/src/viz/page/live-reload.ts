@@ -1,10 +1,12 @@
 /** Reloads the page whenever `dotest.sh --watch` reruns the test. */
+import { tryStorage } from '../../browser/storage.ts'
 import { anchorForRow, findNearestRow } from './event-anchor.ts'
 import type { Timeline } from './timeline.ts'
 import { writeUrlNow } from './url-writer.ts'
 
 /** The sessionStorage key for the selected event's anchor. */
 const STORAGE_KEY = 'place'
+const storage = tryStorage('sessionStorage')
 
 /** URL parameters that refer to rows: selected, first visible and pinned. */
 const SELECTED_PARAM = 'e'
@@ -23,7 +25,7 @@ export function enableLiveReload(timeline: Timeline, eventsUrl: string): void {
     // Save only a selection the user made. Otherwise one run that lacks the event, such
     // as a failing one, would make later runs forget it.
     if (row >= 0 && row !== autoSelected) {
-      sessionStorage.setItem(STORAGE_KEY, JSON.stringify(anchorForRow(timeline, row)))
+      storage?.setItem(STORAGE_KEY, JSON.stringify(anchorForRow(timeline, row)))
     }
     for (const name of [SELECTED_PARAM, ...OTHER_ROW_PARAMS]) hash.delete(name)
     writeUrlNow(`#${hash}`)
@@ -35,8 +37,8 @@ export function enableLiveReload(timeline: Timeline, eventsUrl: string): void {
 function restoreSelection(timeline: Timeline): number | null {
   const hash = readHashParams()
   if (hash.has(SELECTED_PARAM)) return null
-  const anchor = sessionStorage.getItem(STORAGE_KEY)
-  if (anchor === null) return timeline.openingRow
+  const anchor = storage?.getItem(STORAGE_KEY)
+  if (!anchor) return timeline.openingRow
   const row = findNearestRow(timeline, JSON.parse(anchor))
   hash.set(SELECTED_PARAM, String(row + 1))
   writeUrlNow(`#${hash}`)
