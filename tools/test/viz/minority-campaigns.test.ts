@@ -111,6 +111,11 @@ describe('five hashicorp/raft servers', () => {
       [...campaigns(3, 94, 3), enters(3, 100.012, 'follower')],
       6010,
     ],
+    [
+      'the same, with a leader that restarts just after the election',
+      [...campaigns(3, 94, 3), enters(3, 100.012, 'follower'), ...starts(1, 100.5, 1)],
+      6010,
+    ],
   ])('%s', async (_, lines, ms) => {
     const all = [
       ...[1, 2, 3, 4, 5].flatMap((server) => starts(server, 0, 1)),

@@ -151,7 +151,12 @@ function findParticipants(
     ...following(log.all, row, time + CAMPAIGN_DELAY_MS),
   ].filter((mark) => time - mark.time <= CAMPAIGN_DELAY_MS + mark.slackMs)
   const participants = new Set([server, ...voters])
+  // A server that restarts logs that it is a follower, whoever leads.
+  const restarted = nearby
+    .filter(({ kind }) => kind === 'start')
+    .map((mark) => mark.server)
   for (const mark of nearby) {
+    if (restarted.includes(mark.server)) continue
     // hashicorp/raft's followers don't log a term, so they may be following this rival.
     if (mark.kind === 'candidate' && mark.row > row) break
     if (mark.kind === 'follower' && (mark.term ?? term) === term)
