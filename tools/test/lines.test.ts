@@ -52,6 +52,14 @@ describe('the line reader', () => {
     expect(await readAllLines(Buffer.from(`${BOM}a\n${BOM}b\n`))).toEqual(['a', 'b'])
   })
 
+  test('keeps the zeros in a JSON array, where objects may be missing', async () => {
+    const zeros = '\0'.repeat(9)
+    expect(await readAllLines(Buffer.from(`[{"a": 1},\n${zeros} {"a": 3}]`))).toEqual([
+      '{"a":1}',
+      `${zeros}{"a":3}`,
+    ])
+  })
+
   test('reports corrupt gzip data', async () => {
     const intact = gzipSync(TEXT.repeat(100))
     const corrupt = Buffer.from(intact).fill(0xff, 20, 30)

@@ -48,7 +48,8 @@ class JsonCompactor {
       this.isEscaped = byte === BACKSLASH && !this.isEscaped
       return true
     }
-    if (byte <= SPACE) return false
+    // Zeros aren't whitespace: they may stand where a crash lost some objects.
+    if (byte <= SPACE) return byte === 0
     if (byte === QUOTE) this.isInString = true
     const isArraySyntax =
       byte === COMMA || byte === OPENING_BRACKET || byte === CLOSING_BRACKET
