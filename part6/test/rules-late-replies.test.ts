@@ -3,6 +3,7 @@
  * term can be the current one although the request is from an earlier leadership.
  */
 import { expect, test } from 'vitest'
+import { BATCH_MS } from './support/read-batching.ts'
 import {
   type Cluster,
   HEARTBEAT_MS,
@@ -69,7 +70,7 @@ function expectNoReadAfter(cluster: Cluster, deliverLateReply: () => void): void
   server.readIndex(() => {
     isServed = true
   })
-  clock.advance(0)
+  clock.advance(BATCH_MS)
   deliverLateReply()
   expect(server.report().role, 'after the late reply').toBe('Leader')
   clock.advance(HEARTBEAT_MS)

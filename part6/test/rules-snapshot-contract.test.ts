@@ -227,6 +227,31 @@ test('a snapshot of committed entries is acknowledged but not installed', () => 
   }
 })
 
+test('a snapshot of uncommitted entries takes effect, however long the log is', () => {
+  for (const [index, lastIncludedTerm] of [
+    [9, 2],
+    [5, 2],
+    [4, 2],
+    [4, 1],
+    [3, 2],
+    [3, 1],
+  ] as const) {
+    const { server, clock } = startFollower()
+    const reply = server.installSnapshot(chunk(index, { lastIncludedTerm }))
+    clock.advance(SNAPSHOT_MS)
+    const { snapshotIndex, commitIndex, lastApplied } = server.report()
+    // A follower whose log has that entry may commit it instead.
+    const isSkipped = snapshotIndex < index && commitIndex < index
+    const place = index > 4 ? 'beyond' : 'within'
+    expect(isSkipped, `whether a snapshot ending ${place} the log is skipped`).toBe(
+      false,
+    )
+    expect(commitIndex, 'commitIndex after an install').toBe(index)
+    expect(lastApplied, 'lastApplied after an install').toBe(index)
+    expect(reply?.installed, 'installed, in the reply').toBe(true)
+  }
+})
+
 test.each([
   ['keeps the rest of a matching log', 1, 4],
   ['discards a conflicting log', 2, 3],

@@ -506,6 +506,7 @@ scenario(
   { network: 'simulated' },
 )
 
+// Not as in part4: a read may wait for its batch, so only writes set the pace.
 scenario(
   'a follower behind a slow link does not hold up the clients',
   3,
@@ -513,7 +514,7 @@ scenario(
     const { id, term } = await h.checkSingleLeader()
     const follower = (id + 1) % 3
     h.slowLink(id, follower, 20_000)
-    const load = new Load(h, { clients: 5 })
+    const load = new Load(h, { clients: 5, writesOnly: true })
     const startedAtMs = h.nowMs()
     await load.complete(200)
     expectWithin(h, startedAtMs, 1_500)

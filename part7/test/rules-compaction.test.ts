@@ -35,9 +35,21 @@ function restartedServer(isCompacted: boolean): Cluster {
     storage.beginSnapshot(LAST).end()
   }
   const cluster = startServer(3, storage)
-  expect(cluster.server.report().firstLogIndex).toBe(isCompacted ? LAST.index + 1 : 1)
+  const { server } = cluster
+  const index = isCompacted ? LAST.index : 0
+  // Any other test would blame the wrong code for a server that starts out like this.
+  expect(server.base.index, 'the base after a restart').toBe(index)
+  expect(server.snapshots.last.index, 'the snapshot after a restart').toBe(index)
+  expect(server.commitIndex, 'commitIndex after a restart').toBe(index)
+  expect(server.lastApplied, 'lastApplied after a restart').toBe(index)
+  expect(server.report().firstLogIndex).toBe(index + 1)
   return cluster
 }
+
+test('a restarted server resumes from its snapshot (7)', () => {
+  const { commitIndex, lastLogIndex } = restartedServer(true).server.report()
+  expect([commitIndex, lastLogIndex]).toEqual([LAST.index, LAST.index])
+})
 
 function expectNoDifference(observe: (cluster: Cluster) => unknown): void {
   const expected = observe(restartedServer(false))

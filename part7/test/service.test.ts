@@ -1,5 +1,5 @@
 /** Which response each client gets, and when. One service runs in virtual time. */
-import { wording } from 'tools/harness'
+import { referenceOnly, wording } from 'tools/harness'
 import { VirtualClock } from 'tools/simulator'
 import { expect, test } from 'vitest'
 import type { Read } from '../src/kv.ts'
@@ -11,6 +11,12 @@ import {
   type Limits,
 } from '../src/service.ts'
 import { type Request, toCommand } from '../src/sessions.ts'
+import {
+  awaitBatch,
+  BATCH_MS,
+  GIVE_UP_MS,
+  MAX_BATCH_MS,
+} from './support/read-batching.ts'
 import { SingleServer } from './support/single-server.ts'
 
 const PUT: Request = { op: 'put', key: 'x', value: '1' }
@@ -75,6 +81,23 @@ class ScriptedLeader {
     return this.service.read(operation, consistency, (response) => {
       this.responses.push(response)
     })
+  }
+
+  /** Waits until the service asks for a read index. @returns a function that answers. */
+  takeReadRequests(): (index: number) => void {
+    awaitBatch(this.clock, () => this.readCallbacks.length > 0)
+    const callbacks = this.readCallbacks.splice(0)
+    return (index) => {
+      for (const onIndex of callbacks) onIndex(index)
+    }
+  }
+
+  /** Gives this index to all the waiting reads, however they are batched. */
+  confirmReads(index: number): void {
+    for (let round = 0; round < 3; round += 1) {
+      this.clock.advance(MAX_BATCH_MS)
+      for (const onIndex of this.readCallbacks.splice(0)) onIndex(index)
+    }
   }
 
   campaign(): void {
@@ -165,7 +188,7 @@ test('a read bypasses the log and sees all earlier writes', () => {
   const { syncs } = storage
   const responses: Answer[] = []
   service.read(GET, 'linearizable', (response) => responses.push(response))
-  clock.advance(10)
+  awaitBatch(clock, () => responses.length > 0)
   const result = { kind: 'found', value: '1', version: 2 }
   expect(responses).toEqual([{ outcome: 'done', result }])
   expect(consensus.report().lastLogIndex).toBe(2)
@@ -176,19 +199,21 @@ test('a read waits for its read index, and for that index to be applied', () => 
   const follower = new ScriptedLeader()
   follower.stepDown(1)
   follower.read('follower')
+  const reply = follower.takeReadRequests()
   follower.accept(PUT)
   expect(follower.responses).toEqual([])
-  follower.readCallbacks[0]?.(3)
+  reply(3)
   expect(follower.responses).toEqual([])
   follower.accept({ op: 'put', key: 'x', value: '2' })
   const result = { kind: 'found', value: '2', version: 3 }
   expect(follower.responses).toEqual([{ outcome: 'done', result }])
   // The ReadIndex reply may be duplicated.
-  follower.readCallbacks[0]?.(3)
-  follower.readCallbacks[0]?.(4)
+  reply(3)
+  reply(4)
   follower.accept(PUT)
   expect(follower.responses).toHaveLength(1)
-  expect(follower.clock.step(Number.POSITIVE_INFINITY)).toBe(false)
+  expect(follower.service.gauge()).toMatchObject({ clients: 0, reads: 0 })
+  referenceOnly(() => expect(follower.clock.step(Number.POSITIVE_INFINITY)).toBe(false))
 })
 
 test('reads that share a read index are answered together, despite later replies', () => {
@@ -196,19 +221,62 @@ test('reads that share a read index are answered together, despite later replies
   follower.stepDown(1)
   follower.read('follower')
   follower.read('follower')
-  for (const onIndex of follower.readCallbacks) onIndex(2)
+  follower.clock.advance(MAX_BATCH_MS)
+  const [firstCallback] = follower.readCallbacks
+  follower.confirmReads(2)
   // A duplicated request gets a second reply, which may have a later index.
-  follower.readCallbacks[0]?.(3)
+  firstCallback?.(3)
   follower.accept(PUT)
   expect(follower.responses).toMatchObject([{ outcome: 'done' }, { outcome: 'done' }])
+})
+
+test.each([
+  ['is in flight', 0],
+  ['seems lost', GIVE_UP_MS],
+])('a read gets its own read index if an earlier request %s', (_, waitMs) => {
+  const follower = new ScriptedLeader()
+  follower.stepDown(1)
+  follower.read('follower')
+  const replyToEarlier = follower.takeReadRequests()
+  follower.clock.advance(waitMs)
+  // The leader has answered with index 1, and has committed entry 2 since.
+  const responses: Answer[] = []
+  const read = () => follower.service.read(GET, 'follower', (a) => responses.push(a))
+  const retries = follower.readCallbacks.splice(0)
+  read()
+  read()
+  follower.clock.advance(BATCH_MS)
+  for (let round = 0; round < 3; round += 1) {
+    // Replies can be duplicated.
+    for (const reply of [replyToEarlier, ...retries]) reply(1)
+    follower.clock.advance(MAX_BATCH_MS)
+  }
+  read()
+  follower.confirmReads(2)
+  expect(responses, 'the later reads, before entry 2 is applied').toEqual([])
+  follower.accept(PUT)
+  expect(responses).toMatchObject(Array(3).fill({ result: { value: '1' } }))
+})
+
+test('a lost request for a read index does not block later reads', () => {
+  const follower = new ScriptedLeader()
+  follower.stepDown(1)
+  follower.read('follower')
+  follower.clock.advance(GIVE_UP_MS)
+  follower.readCallbacks.length = 0
+  follower.read('follower')
+  while (follower.responses.length < 2 && follower.clock.now() < 2 * GIVE_UP_MS)
+    follower.confirmReads(1)
+  expect(follower.responses.map(({ outcome }) => outcome)).toEqual(['not done', 'done'])
 })
 
 test('a read index that arrives after its read has ended leaks nothing', () => {
   const follower = new ScriptedLeader()
   follower.stepDown(1)
   const disconnect = follower.read('follower')
+  const reply = follower.takeReadRequests()
   disconnect()
-  follower.readCallbacks[0]?.(2)
+  reply(2)
   expect(Reflect.get(follower.service, 'readsAt')?.get(2)?.size ?? 0).toBe(0)
 })
 
@@ -216,7 +284,7 @@ test('a confirmed read is not done if the server stops', () => {
   const follower = new ScriptedLeader()
   follower.stepDown(1)
   follower.read('follower')
-  follower.readCallbacks[0]?.(2)
+  follower.confirmReads(2)
   follower.stop()
   expect(follower.responses).toMatchObject([{ outcome: 'not done' }])
 })
@@ -227,7 +295,7 @@ test('a follower serves a read once the leader has sent the read index', () => {
   follower.accept(PUT)
   follower.read()
   follower.read('follower')
-  follower.readCallbacks[0]?.(2)
+  follower.confirmReads(2)
   expect(follower.responses).toEqual([
     {
       outcome: 'not done',
@@ -246,8 +314,9 @@ test('an unconfirmed read is not done when leadership changes', () => {
   // Reads wait for the new term's no-op entry.
   leader.elect()
   leader.read()
+  leader.confirmReads(2)
   leader.read()
-  leader.readCallbacks[0]?.(2)
+  const lateReply = leader.takeReadRequests()
   leader.stepDown(1)
   const notDone = {
     outcome: 'not done',
@@ -256,7 +325,7 @@ test('an unconfirmed read is not done when leadership changes', () => {
   }
   expect(leader.responses).toEqual([notDone])
   // A late confirmation is ignored, but one that arrived in time still counts.
-  leader.readCallbacks[1]?.(2)
+  lateReply(2)
   leader.commit()
   expect(leader.responses.slice(1)).toMatchObject([{ outcome: 'done' }])
 })
@@ -278,7 +347,7 @@ test('pending reads are limited, and a client that disconnects frees its slot', 
   expect(leader.responses).toEqual([{ outcome: 'not done', reason, leaderId: null }])
   disconnect()
   expect(leader.service.gauge()).toMatchObject({ clients: 0, reads: 0 })
-  leader.readCallbacks[0]?.(1)
+  leader.confirmReads(1)
   expect(leader.responses).toHaveLength(1)
 })
 
@@ -527,7 +596,7 @@ test('a pending read is served when a snapshot covers its read index', () => {
   follower.stepDown(1)
   for (const index of [2, 3, 4]) {
     follower.read('follower')
-    follower.readCallbacks.at(-1)?.(index)
+    follower.confirmReads(index)
   }
   const install = follower.receiveSnapshot(source)
   expect(follower.responses).toEqual([])

@@ -71,6 +71,24 @@ test.each([
 )
 
 test.each([
+  ['noteSnapshot', 'commitIndex after a restart', /recover, and only then/],
+  [
+    'installSnapshot',
+    'whether a snapshot ending within the log is skipped',
+    /log is that long/,
+  ],
+  [
+    'installSnapshot',
+    'whether a snapshot ending beyond the log is skipped',
+    /last chunk/,
+  ],
+  ['install', 'lastApplied after an install', /call noteSnapshot/],
+])('part6, %s: the hint for “%s”', { tags: 'slow' }, (method, message, hint) => {
+  const error = { name: 'AssertionError', message }
+  expect(hintFor('part6', [method], '', { error })?.description).toMatch(hint)
+})
+
+test.each([
   ['part2', 'advanceCommitIndex', 'a leader sends missing entries', 'Committing'],
   ['part6', 'install', 'a superseded snapshot', 'Crash safety'],
 ])('%s, %s: “%s” can lead to “%s”', { tags: 'slow' }, (part, method, test, chapter) => {
