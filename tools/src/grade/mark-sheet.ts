@@ -34,11 +34,8 @@ export async function markClass(dir: string, options: ClassOptions): Promise<Row
   const rows = await withUntouched(options, (untouched) =>
     limit.map(students, async (student) => {
       const row = await markStudent(dir, student, untouched, options)
-      const status = row.status === 'marked' ? '' : ` (${row.status})`
       doneCount += 1
-      printError(
-        `  ${doneCount}/${students.length}  ${row.student}: ${row.mark}${status}`,
-      )
+      printError(`  ${doneCount}/${students.length}  ${row.student}: ${describe(row)}`)
       return row
     }),
   )
@@ -48,13 +45,18 @@ export async function markClass(dir: string, options: ClassOptions): Promise<Row
   return rows
 }
 
+function describe({ mark, status }: Row): string {
+  if (mark === null) return status
+  return status === 'marked' ? `${mark}` : `${mark} (${status})`
+}
+
 export function formatSheet(rows: readonly Row[]): string {
   const stages = rows[0]?.points.slice(1).map((_, i) => `stage${i + 1}`) ?? []
   const header = ['student', 'mark', 'passed', 'total', 'failure', 'path', 'status']
   const records = rows.map(({ student, mark, passed, total, path, status, ...row }) => {
     const messages = new Set([...row.notes, toCell(row.failure)])
     const failure = [...messages].filter(Boolean).join('; ')
-    const points = row.points.map((each) => Number(each.toFixed(2)))
+    const points = row.points.map((each) => each && Number(each.toFixed(2)))
     return [student, mark, passed, total, failure, path, status, ...points]
   })
   return stringify([[...header, ...stages, 'explorer'], ...records], {

@@ -45,9 +45,7 @@ test('a class is ranked, and left as it is', SLOW, async () => {
   const files = readdirSync(join(dir, 'bug'), { recursive: true })
   expect(await sheetOf(dir)).toEqual([
     'student,mark,passed,total,failure,path,status,stage1,stage2,stage3,stage4,stage5,explorer',
-    expect.stringMatching(
-      /^"'=1\+1, empty",0,0,\d+,found no src.*,,couldn't mark(,0){6}$/,
-    ),
+    expect.stringMatching(/^"'=1\+1, empty",,,\d+,found no src.*,,couldn't mark,{6}$/),
     expect.stringMatching(/^bug,[89]\d,.*half of an even cluster.*,bug\/src,marked,/),
     expect.stringMatching(
       /^correct,100,(\d+),\1,,correct_7_8_raft-1.ts,marked(,18){5},10$/,
