@@ -1,7 +1,8 @@
 /** Generates docs/cli.md from each command's --help. */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Command } from 'commander'
+import { writeFilesAtomic } from '../../tools/src/cli/atomic-write.ts'
 import { createProgram } from '../../tools/src/cli/command.ts'
 import { runMain, UsageError } from '../../tools/src/cli/exit.ts'
 import { printError } from '../../tools/src/cli/print.ts'
@@ -39,7 +40,7 @@ process.exitCode = await runMain(async () => {
     .parse()
     .opts<{ check?: true }>()
   const page = await renderPage()
-  if (!check) writeFileSync(join(ROOT, PAGE_PATH), page)
+  if (!check) writeFilesAtomic([[join(ROOT, PAGE_PATH), page]])
   if (existsSync(join(ROOT, PAGE_PATH)) && readRepoFile(PAGE_PATH) === page) return 0
   printError(`${PAGE_PATH} is out of date; run npm run docs:cli`)
   return 1

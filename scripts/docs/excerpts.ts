@@ -17,8 +17,9 @@
  * the links in docs/go.md and the README's reading times.
  */
 import { isUtf8 } from 'node:buffer'
-import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, statSync } from 'node:fs'
 import { dirname, join, posix, relative } from 'node:path'
+import { writeFilesAtomic } from '../../tools/src/cli/atomic-write.ts'
 import { createProgram } from '../../tools/src/cli/command.ts'
 import { runMain } from '../../tools/src/cli/exit.ts'
 import { printLine } from '../../tools/src/cli/print.ts'
@@ -245,7 +246,7 @@ export function main(root: string, isCheck: boolean): number {
   )
   for (const file of files) {
     const { text, differences, problems } = fillFile(root, file)
-    if (!isCheck && differences.length > 0) writeFileSync(join(root, file), text)
+    if (!isCheck && differences.length > 0) writeFilesAtomic([[join(root, file), text]])
     for (const problem of problems) printLine(`${file}:${problem}`)
     for (const difference of differences) {
       printLine(`${file}:${difference}${isCheck ? '' : ', and was filled again'}`)

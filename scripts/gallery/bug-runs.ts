@@ -9,10 +9,11 @@
  * playground, and then with the explorer. With --check, it only reports the runs that are
  * out of date.
  */
-import { readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isDeepStrictEqual, parseArgs } from 'node:util'
 import { createServer } from 'vite'
+import { writeFilesAtomic } from '../../tools/src/cli/atomic-write.ts'
 import { runMain, UsageError } from '../../tools/src/cli/exit.ts'
 import { printError, printLine } from '../../tools/src/cli/print.ts'
 import { ROOT } from '../../tools/src/cli/root.ts'
@@ -161,6 +162,8 @@ function save(name: string, found: PlaygroundRun | FailingCase): void {
     [CASES_FILE]: cases,
   })) {
     const sorted = Object.entries(rows).sort(([a], [b]) => (a < b ? -1 : 1))
-    writeFileSync(file, `${JSON.stringify(Object.fromEntries(sorted), null, 2)}\n`)
+    writeFilesAtomic([
+      [file, `${JSON.stringify(Object.fromEntries(sorted), null, 2)}\n`],
+    ])
   }
 }

@@ -7,7 +7,7 @@
  * A new bug gets the next puzzle number, and a deleted bug is dropped from the list.
  */
 import { createHash } from 'node:crypto'
-import { writeFileSync } from 'node:fs'
+import { writeFilesAtomic } from '../../tools/src/cli/atomic-write.ts'
 import { loadPart } from '../../tools/src/explore/load.ts'
 import { runSchedule } from '../../tools/src/explore/run.ts'
 import {
@@ -41,7 +41,7 @@ for (const bug of shuffled(bugs)) {
   )
   const sorted = [...seedsByBug].sort(([, a], [, b]) => a.number - b.number)
   const lines = sorted.map(([name, seedEntry]) => `  "${name}": ${formatRow(seedEntry)}`)
-  writeFileSync(SEEDS_FILE, `{\n${lines.join(',\n')}\n}\n`)
+  writeFilesAtomic([[SEEDS_FILE, `{\n${lines.join(',\n')}\n}\n`]])
 }
 
 async function findPuzzleRun(bug: GalleryBug): Promise<PuzzleSeedEntry | null> {

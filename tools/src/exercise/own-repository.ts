@@ -1,7 +1,8 @@
 /** The clone ignores `exercises`, so a learner's work needs a repository of its own. */
 import { spawnSync } from 'node:child_process'
-import { existsSync, writeFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { writeFilesAtomic } from '../cli/atomic-write.ts'
 
 /** A repository in `exercises` doesn't read the clone's .gitignore. */
 const GITIGNORE = `# For a git repository in this folder. Do commit each .given-code file.
@@ -20,7 +21,7 @@ timelines/
 export function prepareOwnRepository(root: string): boolean {
   const gitignore = join(root, 'exercises/.gitignore')
   if (existsSync(gitignore)) return false
-  writeFileSync(gitignore, GITIGNORE)
+  writeFilesAtomic([[gitignore, GITIGNORE]])
   if (existsSync(join(root, 'exercises/.git'))) return false
   return spawnSync('git', ['check-ignore', 'exercises'], { cwd: root }).status === 0
 }

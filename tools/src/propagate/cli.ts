@@ -1,8 +1,8 @@
 /** Makes a change across parts with one command. */
 import { spawnSync } from 'node:child_process'
-import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { FINGERPRINT_FILE, withDiffsRecorded } from '../checks/part-diffs.ts'
+import { writeFilesAtomic } from '../cli/atomic-write.ts'
 import { createProgram } from '../cli/command.ts'
 import { runMain, UsageError } from '../cli/exit.ts'
 import { printError, printLine } from '../cli/print.ts'
@@ -50,8 +50,10 @@ function main(): number {
   const { base, record } = command.opts<Options>()
   const parts = listParts(ROOT)
   if (record) {
-    writeFileSync(join(ROOT, FINGERPRINT_FILE), withDiffsRecorded(ROOT, parts))
-    writeFileSync(join(ROOT, FILE_LIST), currentFileList(ROOT))
+    writeFilesAtomic([
+      [join(ROOT, FINGERPRINT_FILE), withDiffsRecorded(ROOT, parts)],
+      [join(ROOT, FILE_LIST), currentFileList(ROOT)],
+    ])
     printLine(`Recorded the diffs between parts in ${FINGERPRINT_FILE}.`)
     return 0
   }
@@ -75,7 +77,7 @@ function main(): number {
     printError('Then run this command again.')
     return 1
   }
-  writeFileSync(join(ROOT, FILE_LIST), currentFileList(ROOT))
+  writeFilesAtomic([[join(ROOT, FILE_LIST), currentFileList(ROOT)]])
   const refreshed = [runScript('excerpts'), refreshStoredRuns(workspace, parts)]
   if (refreshed.includes(false)) return 1
   printLine('Next, run npm run check and npm test.')

@@ -2,8 +2,9 @@
  * The checkout, and the edits in it that still have to be propagated. It remembers the
  * last run, so that the next one neither repeats an edit nor reopens a resolved conflict.
  */
-import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { readFileSync, rmSync, statSync } from 'node:fs'
+import { join } from 'node:path'
+import { writeFilesAtomic } from '../cli/atomic-write.ts'
 import { changedFiles, gitPath, resolveCommit, textAt } from '../cli/git.ts'
 import { Edit } from './edit.ts'
 
@@ -73,9 +74,8 @@ export class Workspace {
   write(path: string, text: string | null): void {
     if (text === this.read(path)) return
     const file = join(this.root, path)
-    mkdirSync(dirname(file), { recursive: true })
     if (text === null) rmSync(file)
-    else writeFileSync(file, text)
+    else writeFilesAtomic([[file, text]])
     if (hasConflictMarkers(text)) this.conflicts.add(path)
     else this.updated.add(path)
   }
@@ -89,7 +89,7 @@ export class Workspace {
       texts: { ...texts, ...Object.fromEntries(paths.map((p) => [p, this.read(p)])) },
       updated: changed.filter((p) => updated.includes(p) || this.updated.has(p)),
     }
-    writeFileSync(this.lastRunFile, JSON.stringify(run))
+    writeFilesAtomic([[this.lastRunFile, JSON.stringify(run)]])
   }
 }
 

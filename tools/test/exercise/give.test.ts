@@ -1,11 +1,12 @@
 // @module-tag slow
-import { existsSync } from 'node:fs'
-import { join } from 'node:path'
+import { existsSync, lstatSync, readdirSync, renameSync, symlinkSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
 import { readText } from '../../src/cli/read-text.ts'
 import { ROOT } from '../../src/cli/root.ts'
 import { giveMethod, giveMethods } from '../../src/exercise/give.ts'
 import { makeExercise } from '../../src/exercise/make.ts'
+import { fillDiskAfter } from '../full-disk.ts'
 import { quote } from '../quote.ts'
 import { newFolderPath, replaceInFile } from './copy.ts'
 
@@ -64,3 +65,47 @@ test('a method’s helpers are left out of the exercise, and come with the metho
   expect(read(kept ?? '')).toContain('matchIndex > 7')
   expect(replyHandlers(folder)).toBe(replyHandlers(join(ROOT, 'part3')))
 })
+
+test('a full disk leaves an exercise as it was, and no half of a new one', () => {
+  const folder = newExercise('part1')
+  const parentDir = dirname(folder)
+  const contents = () => [
+    readdirSync(parentDir),
+    readdirSync(join(folder, 'src')),
+    ...['src/raft.ts', '.given-code'].map((file) => readText(join(folder, file))),
+  ]
+  const before = contents()
+  const options = { root: ROOT, part: 'part1', folder, stage: 2, force: true }
+  for (const command of [
+    () => giveMethod(ROOT, 'part1', folder, 'majority'),
+    () => makeExercise(options),
+    () => makeExercise({ ...options, from: folder }),
+    () => makeExercise({ ...options, part: 'part2', folder: join(parentDir, 'part2') }),
+  ]) {
+    const free = fillDiskAfter(1, (path) => path.startsWith(parentDir))
+    expect(command).toThrow('the disk is full')
+    free()
+    expect(contents()).toEqual(before)
+  }
+})
+
+test.each(['src/raft.ts', 'src'])(
+  'a link at %s stays, and the backup has the work',
+  (path) => {
+    const folder = newExercise('part1', 4)
+    replaceInFile(
+      folder,
+      'src/raft.ts',
+      quote('part1', 'this.peers.length + 1'),
+      '12345',
+    )
+    const [link, real] = [join(folder, path), join(dirname(folder), 'real')]
+    renameSync(link, real)
+    symlinkSync(real, link)
+    const { kept } = giveMethod(ROOT, 'part1', folder, 'majority')
+    expect(lstatSync(link).isSymbolicLink()).toBe(true)
+    expect(readText(join(folder, 'src/raft.ts'))).not.toContain('12345')
+    expect(readText(`${kept}/src/raft.ts`)).toContain('12345')
+    expect(readdirSync(`${kept}/src`)).toEqual(readdirSync(join(folder, 'src')))
+  },
+)

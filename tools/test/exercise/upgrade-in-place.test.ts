@@ -178,3 +178,17 @@ test('an experiment in the part stays out, or else nothing changes', () => {
   writeFileSync(join(root, 'part1', RAFT), '')
   expect(() => upgrade(folder, root)).toThrow('you have edited part1/src/raft.ts')
 })
+
+test('an upgrade keeps modes and links', () => {
+  const folder = writeOldFolder()
+  const [link, real] = [join(folder, RAFT), join(dirname(folder), 'real.ts')]
+  fs.renameSync(link, real)
+  fs.symlinkSync(real, link)
+  const before = readText(real)
+  fs.chmodSync(join(folder, 'package.json'), 0o600)
+  upgrade(folder)
+  expect(fs.lstatSync(link).isSymbolicLink()).toBe(true)
+  expect(readText(real)).not.toBe(before)
+  expect(readText(join(`${folder}-before-1`, RAFT))).toBe(before)
+  expect(fs.statSync(join(folder, 'package.json')).mode & 0o777).toBe(0o600)
+})

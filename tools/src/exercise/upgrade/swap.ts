@@ -8,15 +8,19 @@
  */
 import { createHash } from 'node:crypto'
 import {
+  chmodSync,
   existsSync,
+  lstatSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
   rmSync,
+  statSync,
   writeFileSync,
 } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
+import { writeFilesAtomic } from '../../cli/atomic-write.ts'
 import { removeIfPossible } from '../../cli/cleanup.ts'
 import { renameWithRetries } from '../../cli/files.ts'
 import { JOURNAL } from '../../parts/prepare.ts'
@@ -59,8 +63,9 @@ export function beginSwap(
       changes.map(({ file }) => file),
     )
     for (const [i, { file, before, after }] of changes.entries()) {
-      if (before !== null) writeDurably(join(partialBackup, file), before)
-      if (after !== null) writeDurably(join(staging, `${i}`), after)
+      const mode = statSync(join(folder, file), { throwIfNoEntry: false })?.mode
+      if (before !== null) writeDurably(join(partialBackup, file), before, mode)
+      if (after !== null) writeDurably(join(staging, `${i}`), after, mode)
     }
     const steps = changes.map(({ file, before, after }) => ({
       file,
@@ -103,11 +108,21 @@ export function finishSwap(folder: string): string | null {
       rmSync(target, { force: true })
     } else if (!isEdited || i + 1 !== plan?.steps.length) {
       mkdirSync(dirname(target), { recursive: true })
-      unlessMissing(() => renameWithRetries(staged, target))
+      unlessMissing(() => moveIntoPlace(staged, target))
     }
   }
   removeIfPossible(journal)
   return plan?.message ?? null
+}
+
+function moveIntoPlace(staged: string, target: string): void {
+  if (!lstatSync(target, { throwIfNoEntry: false })?.isSymbolicLink()) {
+    renameWithRetries(staged, target)
+    return
+  }
+  // A rename would replace the link, and leave the learner's real file outdated.
+  writeFilesAtomic([[target, readFileSync(staged)]])
+  rmSync(staged, { force: true })
 }
 
 /** Removes what crashed processes have left. Call it only once the folder is upgraded. */
@@ -137,9 +152,11 @@ function unlessMissing<T>(operation: () => T): T | null {
   }
 }
 
-function writeDurably(path: string, data: Buffer | string): void {
+function writeDurably(path: string, data: Buffer | string, mode?: number): void {
   mkdirSync(dirname(path), { recursive: true })
-  writeFileSync(path, data, { flush: true })
+  writeFileSync(path, data, { flush: true, mode })
+  // The umask may have cleared some bits.
+  if (mode !== undefined) chmodSync(path, mode)
 }
 
 function hashOf(bytes: Buffer | null): string | null {
