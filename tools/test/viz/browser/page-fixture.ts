@@ -29,9 +29,13 @@ export function usePageFixture(): void {
 }
 
 /** Writes a log's page. @returns its URL. */
-export async function writeTimelinePage(name: string, log: string): Promise<string> {
+export async function writeTimelinePage(
+  name: string,
+  log: string,
+  allLines = false,
+): Promise<string> {
   const outDir = join(pageDir, name)
-  const { pages } = await writeTimelines({ inputs: [logInput(log)], outDir })
+  const { pages } = await writeTimelines({ inputs: [logInput(log)], outDir, allLines })
   return pathToFileURL(pages[0]?.file ?? '').href
 }
 

@@ -140,7 +140,7 @@ test('a cluster log shows names, the time of day and only logged facts', async (
     '2025-03-01 08:00:02.000000 I | embed: ready to serve client requests',
     'raft2025/03/22 08:00:01 INFO: aa11 became follower at term 2',
   ].join('\n')
-  const page = await open(await writeTimelinePage('cluster', log))
+  const page = await open(await writeTimelinePage('cluster', log, true))
   expect(await page.getByRole('columnheader').allInnerTexts()).toEqual([
     'UTC',
     'aa11',
