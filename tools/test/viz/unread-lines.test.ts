@@ -75,6 +75,7 @@ describe("a directory's file without events", () => {
     ['west.log', 'west|LEADER|term=2\n'],
     ['west', 'west @ 10:00:03 -> state=StateLeader currentTerm=2\n'],
     ['west.log', '{"ts":1,"box":"west","epoch":2,"state":"leader"}\n'],
+    ['west.log', 'became leader: term=2\n'],
     ['m3.csv', '10,m3,leader,2\n'],
     ['m0.log.1', 'm0 voted for m1 in term 1\n'],
     ['m3.log', '{"box":"m3","era":2,"is":"leader"}\n'],

@@ -13,7 +13,7 @@ export interface UnreadLine {
 
 /** As a value or in a sentence. Status reports have `leader` as a key. */
 const ROLE_OR_VOTE =
-  /(?:(?<![A-Za-z])(?:[Ll]eader|[Cc]andidate|[Ff]ollower|LEADER|CANDIDATE|FOLLOWER|[Vv]ot(?:e|ed|ing))|[a-z](?:Leader|Candidate|Follower))(?![\w-]|\\?"? ?[:=])/
+  /(?:(?<![A-Za-z])(?:[Ll]eader|[Cc]andidate|[Ff]ollower|LEADER|CANDIDATE|FOLLOWER|[Vv]ot(?:e|ed|ing))|[a-z](?:Leader|Candidate|Follower))(?![\w-]|\\?"? ?[:=])|bec[ao]m\w+ [Ll]eader/
 const TERM = /(?:\b(?:cur(?:rent)?|new)?_?term\W{0,4}|\bT)\d/i
 /** Needs no term, since other programs with a leader don't speak of it in this way. */
 const WIN = /\b(?:role|state)\\?"? ?[:=] ?\\?"?leader\b|\bwon (?:the )?election/i

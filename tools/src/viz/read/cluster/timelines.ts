@@ -88,8 +88,9 @@ async function addTimeline(
         event = { ...endEvent, time, msg: event.msg }
       endEvent = event
     }
-    if (showsAll || event.event !== 'other' || record.clue)
-      run.add(event, bytes, { file, line: number })
+    const isRecognized =
+      (event.event !== 'other' || record.clue) && !record.mayBeUnrelated
+    if (showsAll || isRecognized) run.add(event, bytes, { file, line: number })
     else {
       const shown = traces.take(line)
       for (const each of shown) run.add(converter.convert(each, time), each.bytes)

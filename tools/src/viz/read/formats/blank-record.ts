@@ -10,6 +10,7 @@ export type AllFields<T> = { -readonly [Key in keyof Required<T>]: T[Key] | unde
 export function blankRecord(): AllFields<LogRecord> {
   return {
     event: undefined,
+    mayBeUnrelated: undefined,
     msg: undefined,
     time: undefined,
     timeResolutionMs: undefined,

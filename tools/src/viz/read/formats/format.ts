@@ -24,6 +24,8 @@ export interface LogRecord extends RaftFacts<string> {
   readonly startsFrom?: 'nothing' | 'recovery'
   /** `start` marks a process start, and `other` a line that says nothing about Raft. */
   readonly event: EventName
+  /** Only an everyday word, such as "received", suggests the event. */
+  readonly mayBeUnrelated?: boolean
   readonly msg: string
   /** The server's own term and role after the event, if the line shows them. */
   readonly term?: number

@@ -54,15 +54,18 @@ export class StructuredReader {
       msg: values.msg ?? values.event ?? text,
     }
     const peer = values.peer ?? (line.event === 'send' ? values.to : values.from)
-    const isRaft =
-      (values.term ?? values.currentTerm ?? values.role) !== undefined ||
-      (EVERYDAY_EVENTS.has(line.event)
-        ? (values.event ?? peer) !== undefined || RAFT_WORDS.test(text)
-        : line.event !== 'note')
+    const hasState = (values.term ?? values.currentTerm ?? values.role) !== undefined
+    const isRaft = hasState || line.event !== 'note'
+    const isDoubtful =
+      !hasState &&
+      EVERYDAY_EVENTS.has(line.event) &&
+      (values.event ?? peer) === undefined &&
+      !RAFT_WORDS.test(text)
     const draft: DraftRecord = {
       ...base,
       clusterId: values.cluster,
       event: isRaft ? line.event : 'other',
+      mayBeUnrelated: isDoubtful || undefined,
       rpc: inferRpc(line.event, words, peer),
       ...this.stateFacts(line),
       ...voteFacts(line),
