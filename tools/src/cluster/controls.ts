@@ -4,7 +4,7 @@ import type { ServerView } from './page-data.ts'
 /** Killing or restarting a server always works, and so do faults on its links. */
 export function usableControls(server: ServerView, peers: readonly ServerView[]) {
   const { condition, status, isBlocked, standing } = server
-  const responds = condition === 'runs' && status !== null
+  const responds = status !== null
   const isMember = standing === 'member'
   return {
     pauseOrResume: condition === 'runs' || condition === 'stands still',

@@ -1,4 +1,5 @@
 /** Works out the cluster's current membership from its servers' status reports. */
+import { latestReport } from '../processes/quorum.ts'
 import type { ServerStatus } from '../processes/server-state.ts'
 
 export type MembershipState = 'member' | 'learns' | 'no member yet' | 'removed'
@@ -13,26 +14,22 @@ export interface MembershipView {
 
 /** Uses the most up-to-date report. Null if the part has fixed membership. */
 export function latestMembership(
-  statuses: Iterable<ServerStatus | null>,
+  statuses: readonly ServerStatus[],
 ): MembershipView | null {
-  // Skip new servers, whose logs don't contain a configuration yet.
-  const configured = [...statuses].filter(
-    (status) => status?.members?.length,
-  ) as ServerStatus[]
-  const [freshest] = configured.sort((a, b) => freshness(b) - freshness(a))
+  const latest = latestReport(statuses)
   // Parts with fixed membership don't report `removed`.
-  if (!freshest?.removed) return null
-  const { members = [], learner, removed } = freshest
-  return { members: members.map(({ id }) => id), learner: learner?.id ?? null, removed }
+  if (!latest?.removed) return null
+  const { members, removed } = latest
+  // Only a leader knows its learner, and its followers' logs may be as up to date.
+  const leader = statuses.find(
+    ({ role, term }) => role === 'Leader' && term === latest.lastLogTerm,
+  )
+  const learner = leader?.learner?.id ?? null
+  return { members: members.map(({ id }) => id), learner, removed }
 }
 
 export function membershipState(view: MembershipView, id: number): MembershipState {
   if (view.members.includes(id)) return 'member'
   if (view.learner === id) return 'learns'
   return view.removed.includes(id) ? 'removed' : 'no member yet'
-}
-
-/** A later term wins, and within a term the leader does. */
-function freshness({ term, role }: ServerStatus): number {
-  return role === 'Leader' ? term + 0.5 : term
 }

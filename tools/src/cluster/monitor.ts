@@ -76,7 +76,10 @@ export class ClusterMonitor {
   private readonly clients: PartClients
   private readonly log: RotatingLog
   private readonly meter = new Meter()
-  private readonly statuses = new Map<number, ServerStatus | null>()
+  /** The servers that responded to the latest poll. */
+  private readonly responds = new Set<number>()
+  /** A server's log outlives its process, so its last report still counts. */
+  private readonly lastReports = new Map<number, ServerStatus>()
   private membership: MembershipView | null = null
   private readonly timers: NodeJS.Timeout[]
   private readonly history = new ClientHistory()
@@ -151,6 +154,7 @@ export class ClusterMonitor {
   get pageData(): ClusterView {
     const { cluster, meter, window, rounds } = this
     return {
+      quorum: cluster.quorum(...this.reports()),
       part: cluster.part,
       isLearnerCode: this.options.program.isLearnerCode,
       exceptions: [...cluster.bugs.values()],
@@ -246,16 +250,36 @@ export class ClusterMonitor {
       standing: this.membership && membershipState(this.membership, id),
       cutTo: outgoing.filter((link) => cluster.network.isCut(link)).map(idOf),
       slowTo: outgoing.filter((link) => cluster.network.delayMs(link) > 0).map(idOf),
-      status: this.statuses.get(id) ?? null,
+      status: this.currentStatus(id),
     }
   }
 
+  /** A poll takes a while to notice a kill or a pause. */
+  private currentStatus(id: number): ServerStatus | null {
+    const isResponding =
+      this.cluster.processState(id) === 'runs' && this.responds.has(id)
+    return isResponding ? (this.lastReports.get(id) ?? null) : null
+  }
+
+  private reports(): [running: ServerStatus[], silent: ServerStatus[]] {
+    const all = [...this.lastReports.values()]
+    const running = all.filter(({ id }) => this.currentStatus(id))
+    // A leader that has stopped responding is catching nobody up.
+    const silent = all
+      .filter((status) => !running.includes(status))
+      .map((status) => ({ ...status, learner: null }))
+    return [running, silent]
+  }
+
   private async pollStatuses(): Promise<void> {
-    const { cluster, statuses } = this
-    await Promise.all(
-      cluster.allIds.map(async (id) => statuses.set(id, await cluster.status(id))),
-    )
-    const membership = latestMembership(statuses.values())
+    const poll = async (id: number) => {
+      const status = await this.cluster.status(id)
+      if (!status) return this.responds.delete(id)
+      this.responds.add(id)
+      return this.lastReports.set(id, status)
+    }
+    await Promise.all(this.cluster.allIds.map(poll))
+    const membership = latestMembership(this.reports().flat())
     if (!membership || isDeepStrictEqual(membership, this.membership)) return
     this.membership = membership
     this.options.onNotice({ event: 'members', ...membership })

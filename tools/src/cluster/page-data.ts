@@ -1,5 +1,6 @@
 /** The data that the cluster command sends to its page. */
 
+import type { ClusterQuorum } from '../processes/quorum.ts'
 import type { ProcessState, ServerStatus } from '../processes/server-state.ts'
 import type { Outcome } from '../testlog/event.ts'
 import type { MembershipState } from './membership.ts'
@@ -37,6 +38,7 @@ export interface ClusterView {
   /** Whether the part supports membership changes and leadership transfer. */
   readonly hasMembers: boolean
   readonly servers: readonly ServerView[]
+  readonly quorum: ClusterQuorum
   readonly seconds: readonly MeterSample[]
   /** The number of test log events so far. */
   readonly events: number

@@ -3,7 +3,6 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { UsageError } from '../cli/exit.ts'
 import type { ClusterHandle } from './cluster-handle.ts'
 import { type AdminRequest, fetchText, sendRequest } from './requests.ts'
-import type { ServerStatus } from './server-state.ts'
 
 const POLL_MS = 50
 /** A leader responds to a membership change or a transfer within 5 s. */
@@ -17,15 +16,10 @@ export class ClusterAdmin {
     this.cluster = cluster
   }
 
-  /** The leader of the highest known term, or null if that term has none. */
+  /** The leader that a quorum follows, or null if there is none. */
   async leader(): Promise<number | null> {
     const { cluster } = this
-    const statuses = await Promise.all(cluster.ids.map((id) => cluster.status(id)))
-    const liveStatuses = statuses.filter((status) => status !== null)
-    const lastTerm = Math.max(...liveStatuses.map(({ term }) => term))
-    const isLeader = ({ role, term }: ServerStatus) =>
-      role === 'Leader' && term === lastTerm
-    return liveStatuses.find(isLeader)?.id ?? null
+    return cluster.quorum(await cluster.statuses()).leader?.id ?? null
   }
 
   /** @throws UsageError if no leader is elected in time. */
@@ -47,7 +41,7 @@ export class ClusterAdmin {
   async members(): Promise<readonly number[] | null> {
     const leader = await this.leader()
     const status = leader === null ? null : await this.cluster.status(leader)
-    return status?.members?.map(({ id }) => id) ?? null
+    return status?.members.map(({ id }) => id) ?? null
   }
 
   /** A stale read of a server's whole store. Null if the server doesn't respond. */

@@ -1,6 +1,7 @@
 import type { Fault } from '../testlog/event.ts'
 import type { Namespaces } from './namespaces.ts'
 import type { DirectedLink, RelayNetwork } from './network.ts'
+import type { ClusterQuorum } from './quorum.ts'
 import type { ProcessState, ServerStatus } from './server-state.ts'
 
 /** What `ClusterAdmin` and `FaultInjector` need from the cluster that owns them. */
@@ -13,6 +14,8 @@ export interface ClusterHandle {
   address(id: number): string
   processState(id: number): ProcessState
   status(id: number): Promise<ServerStatus | null>
+  statuses(): Promise<ServerStatus[]>
+  quorum(running: readonly ServerStatus[]): ClusterQuorum
   launch(id: number): void
   resume(id: number): void
   markRemoved(ids: readonly number[]): void

@@ -18,6 +18,7 @@ import { httpAddress } from './members.ts'
 import type { Namespaces } from './namespaces.ts'
 import { type DirectedLink, RelayNetwork } from './network.ts'
 import { checkPlatformFor, type ServerProgram, serverCommandLine } from './program.ts'
+import { type ClusterQuorum, findQuorum } from './quorum.ts'
 import { fetchStatus } from './requests.ts'
 import type { ProcessState, ServerStatus } from './server-state.ts'
 
@@ -219,6 +220,21 @@ export class Cluster implements ClusterHandle {
     this.markRemoved(removed)
     this.addressBook.reserveIds([...members.map((member) => member.id), ...removed])
     return status
+  }
+
+  /** The reports of the servers that respond. */
+  async statuses(): Promise<ServerStatus[]> {
+    const statuses = await Promise.all(this.ids.map((id) => this.status(id)))
+    return statuses.filter((status) => status !== null)
+  }
+
+  /** Who can commit over the links as they are now. */
+  quorum(
+    running: readonly ServerStatus[],
+    silent: readonly ServerStatus[] = [],
+  ): ClusterQuorum {
+    const isCut = (from: number, to: number) => this.network.isCut({ from, to })
+    return findQuorum({ ids: this.allIds, running, silent, isCut })
   }
 
   /** Adds a line to the test log. */

@@ -13,9 +13,12 @@ export interface ServerStatus {
   readonly lastApplied: number
   readonly log: { readonly first: number; readonly last: number }
   readonly blocked: boolean
-  /** Present in parts that support membership changes. */
-  readonly members?: readonly { readonly id: number }[]
+  /** The latest configuration in its log. Empty on a server that is yet to join. */
+  readonly members: readonly { readonly id: number }[]
+  readonly peers: readonly { readonly id: number; readonly heardMsAgo: number | null }[]
+  /** The rest are present in parts that support membership changes. */
+  readonly lastLogTerm?: number
   readonly learner?: { readonly id: number } | null
-  /** Servers that were permanently removed. */
+  /** The servers that its configuration, committed or not, has removed. */
   readonly removed?: readonly number[]
 }

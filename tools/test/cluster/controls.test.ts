@@ -21,15 +21,14 @@ test.each<[string, Partial<ServerView>, string[]]>([
   ['an isolated server', { isBlocked: true }, ['makeLeader']],
   ['a learner', { standing: 'learns' }, ['makeLeader', 'remove']],
   ['a starting server', { status: null }, ['isolateOrReconnect', 'makeLeader']],
-  // A server's last status lingers until the next poll.
   [
     'a paused server',
-    { condition: 'stands still' },
+    { condition: 'stands still', status: null },
     ['isolateOrReconnect', 'makeLeader'],
   ],
   [
     'a dead server',
-    { condition: 'is down' },
+    { condition: 'is down', status: null },
     ['pauseOrResume', 'isolateOrReconnect', 'makeLeader'],
   ],
 ])('%s offers only the controls that can work', (_name, state, expected) => {

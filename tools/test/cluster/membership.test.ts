@@ -16,19 +16,29 @@ function status(fields: Partial<ServerStatus>): ServerStatus {
     log: { first: 1, last: 0 },
     blocked: false,
     members: withIds(0, 1, 2),
+    peers: [],
+    lastLogTerm: 1,
     learner: null,
     removed: [],
     ...fields,
   }
 }
 
-test("prefers the leader's report unless another server has a later term", () => {
-  const followers = [status({}), status({ id: 2 })]
-  const leader = status({ id: 1, role: 'Leader', members: withIds(0, 1), removed: [2] })
-  const view = { members: [0, 1], learner: null, removed: [2] }
-  expect(latestMembership([...followers, leader, null])).toEqual(view)
-  const later = status({ term: 2, members: withIds(0, 1, 2) })
-  expect(latestMembership([leader, later])?.members).toEqual([0, 1, 2])
+test('prefers the most up-to-date log, whatever the terms and roles', () => {
+  const stale = [status({ term: 5 }), status({ id: 1, role: 'Leader' })]
+  const log = { first: 1, last: 2 }
+  const longer = status({ id: 2, log, members: withIds(0, 2), removed: [1] })
+  const view = { members: [0, 2], learner: null, removed: [1] }
+  expect(latestMembership([...stale, longer])).toEqual(view)
+  const later = status({ term: 2, lastLogTerm: 2 })
+  expect(latestMembership([longer, later])?.members).toEqual([0, 1, 2])
+})
+
+test('takes the learner from the latest leader', () => {
+  const leader = status({ id: 1, role: 'Leader', learner: { id: 3 } })
+  expect(latestMembership([status({}), leader])?.learner).toBe(3)
+  const later = status({ term: 2, lastLogTerm: 2 })
+  expect(latestMembership([later, leader])?.learner).toBeNull()
 })
 
 test('ignores a new server with no configuration, whatever its term', () => {

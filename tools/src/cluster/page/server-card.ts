@@ -87,7 +87,8 @@ export class ServerCard {
     )
   }
 
-  show(server: ServerView, peers: readonly ServerView[]): void {
+  /** @param isStalled whether it thinks it leads, but no quorum follows it. */
+  show(server: ServerView, peers: readonly ServerView[], isStalled: boolean): void {
     this.latestView = server
     const { condition, status, isBlocked, address, pid, standing } = server
     const isDown = condition === 'is down' || condition === 'is gone'
@@ -95,7 +96,7 @@ export class ServerCard {
     this.element.className = `card role-${role.toLowerCase()}`
     this.element.dataset.condition = isBlocked ? 'cut off' : condition
     this.badge.textContent = isDown ? '†' : (ROLE_LETTERS[role] ?? '·')
-    this.stateLabel.textContent = describeState(server)
+    this.stateLabel.textContent = describeState(server, isStalled)
     this.showMembership(standing)
     this.addressLabel.textContent = `${address}${pid === null ? '' : ` · pid ${pid}`}`
     this.indexList.replaceChildren(
@@ -200,13 +201,17 @@ class LinkRow {
   }
 }
 
-function describeState({ condition, ending, status, isBlocked }: ServerView): string {
+function describeState(
+  { condition, ending, status }: ServerView,
+  isStalled: boolean,
+): string {
   if (condition === 'is gone') return `exited (${ending})`
   if (condition === 'is down') return 'is down'
   if (condition === 'stands still') return 'is paused'
   if (!status) return 'is starting'
-  const { role, term } = status
-  return `${role}, term ${term}${isBlocked ? ', disconnected' : ''}`
+  const { role, term, blocked } = status
+  const problem = blocked ? ', disconnected' : isStalled ? ', no quorum' : ''
+  return `${role}, term ${term}${problem}`
 }
 
 function definitionPair(name: string, value: number | undefined): HTMLElement[] {
