@@ -1,7 +1,6 @@
 /**
  * Starts a cluster of real processes, with a page for watching it and injecting faults.
  */
-import { mkdirSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
 import { createTempDir } from '../cli/cleanup.ts'
 import { createProgram, integerOption } from '../cli/command.ts'
@@ -9,6 +8,7 @@ import { runMain, UsageError } from '../cli/exit.ts'
 import { openPage } from '../cli/open.ts'
 import { colorize, printError, printLine, printVerbatim } from '../cli/print.ts'
 import { unbroken } from '../cli/wrap.ts'
+import { writableFolder } from '../cli/writable.ts'
 import { checkPorts, type PortOptions, parsePort } from '../processes/port-options.ts'
 import { findServerProgram } from '../processes/program.ts'
 import type { MembershipView } from './membership.ts'
@@ -34,15 +34,16 @@ const HELP = `
 The servers listen on 127.0.0.1:8000 and up if those ports are free, which is
 where ./raft.sh looks by default. The page shows them live. From there you can
 kill, restart, pause or disconnect a server, cut or delay a link in one
-direction, and save the run. In parts with membership changes, you can also add
-and remove servers and transfer leadership. Ctrl-C stops the servers.
+direction, and save the run in timelines/cluster/. In parts with membership
+changes, you can also add and remove servers and transfer leadership. Ctrl-C
+stops the servers.
 
 Examples:
   npm run cluster
   npm run cluster -- --part part4 --servers 5
   npm run cluster -- --part exercises/part4
                                         run your own code
-  npm run cluster -- --data my-cluster  keep the servers' data and saved runs
+  npm run cluster -- --data my-cluster  keep the data, and save runs there
   npm run cluster -- --raft-port 7100 --http-port 8100
   npm run cluster -- --chaos            inject random faults
   npm run --silent cluster -- --json    print a line of JSON for each event
@@ -83,19 +84,18 @@ async function main(): Promise<number> {
   const folder = options.data
     ? resolve(options.data)
     : createTempDir(`raft-cluster-${basename(serverProgram.part)}-`)
-  mkdirSync(folder, { recursive: true })
-  const printEvent = options.json
-    ? printJson
-    : (notice: ClusterNotice) => printText(notice, folder)
+  // What the user saves must outlive a temporary directory.
+  const saveDir = options.data ? folder : join(writableFolder('timelines'), 'cluster')
   const monitor = await ClusterMonitor.start({
     program: serverProgram,
     servers: options.servers,
     folder,
+    saveDir,
     seed: options.seed,
     ports: options,
-    onNotice: printEvent,
+    onNotice: options.json ? printJson : printText,
   })
-  const web = await startClusterWeb(monitor, folder, options.pagePort).catch(
+  const web = await startClusterWeb(monitor, saveDir, options.pagePort).catch(
     async (error) => {
       await monitor.close()
       throw error
@@ -135,15 +135,16 @@ function printJson(notice: ClusterNotice): void {
 }
 
 /** Prints elections and faults; the page shows more. */
-function printText(notice: ClusterNotice, folder: string): void {
+function printText(notice: ClusterNotice): void {
   const { event, server, role, term } = notice
   if (event === 'role' && role === 'Leader') {
     printLine(colorize('green', `server ${server} is the leader in term ${term}`))
   }
   if (event === 'fault') printLine(colorize('yellow', String(notice.text)))
   if (event === 'death') {
-    const log = join(folder, `server-${server}.log`)
-    printError(`server ${server} exited unexpectedly; see ${unbroken(log)}`)
+    printError(
+      `server ${server} exited unexpectedly; see ${unbroken(String(notice.log))}`,
+    )
   }
   if (event === 'exception') printError(String(notice.text))
   if (event === 'members') {

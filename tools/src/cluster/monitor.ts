@@ -3,8 +3,8 @@
  * user's requests, and reports changes.
  */
 import { randomBytes } from 'node:crypto'
-import { existsSync, mkdirSync } from 'node:fs'
-import { join } from 'node:path'
+import { cpSync, mkdirSync } from 'node:fs'
+import { basename, join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { type RoundResult, runRound } from '../chaos/round.ts'
 import { writeFileAtomic } from '../cli/atomic-write.ts'
@@ -47,7 +47,10 @@ export type ClusterNotice = { readonly event: string } & Readonly<
 export interface MonitorOptions {
   readonly program: ServerProgram
   readonly servers: number
+  /** Holds the servers' data and output. */
   readonly folder: string
+  /** Holds saved runs and failed chaos rounds. Other clusters may share it. */
+  readonly saveDir: string
   readonly seed: number
   readonly ports?: PortOptions
   readonly onNotice: (notice: ClusterNotice) => void
@@ -90,7 +93,6 @@ export class ClusterMonitor {
   /** Sets this run's keys and failures apart from the user's and from earlier runs'. */
   private readonly chaosPrefix = `chaos-${randomBytes(4).toString('hex')}-`
   private roundsStarted = 0
-  private saveCount = 0
   /** Whether any chaos round has failed. */
   foundViolation = false
 
@@ -114,7 +116,13 @@ export class ClusterMonitor {
         if (event.event === 'role') onNotice({ event: 'role', server, role, term })
         if (event.event === 'fault') onNotice({ event: 'fault', text: event.msg })
       },
-      onUnexpectedExit: (id, exit) => onNotice({ event: 'death', server: id, ...exit }),
+      onUnexpectedExit: (server, exit, outputFile) =>
+        onNotice({
+          event: 'death',
+          server,
+          ...exit,
+          log: keepOutput(outputFile, options),
+        }),
       onBug: (bug) => onNotice({ event: 'exception', ...bug }),
     })
     return new ClusterMonitor(options, { cluster, window, log, clients })
@@ -218,14 +226,14 @@ export class ClusterMonitor {
    */
   async save(): Promise<SavedRun> {
     if (this.window.total === 0) throw new UsageError('there are no events yet')
-    const folder = this.nextSaveDir()
-    const outDir = join(this.options.folder, folder)
+    const outDir = createSaveDir(this.options.saveDir)
     const file = join(outDir, 'test-log.ndjson')
     await writeFileAtomic(file, decodeUtf8(this.log.bytes()))
     const { pages } = await writeTimelines({ inputs: [file], outDir })
     const history = await this.saveHistory(outDir)
     this.options.onNotice({ event: 'saved', folder: outDir })
-    return { folder, timeline: baseName(pages[0]?.file ?? ''), history }
+    const timeline = basename(pages[0]?.file ?? '')
+    return { folder: basename(outDir), path: outDir, timeline, history }
   }
 
   async close(): Promise<void> {
@@ -335,20 +343,11 @@ export class ClusterMonitor {
     if (problem === null && found.verdict !== 'not linearizable') return
     this.foundViolation = true
     const name = `${this.chaosPrefix}round-${number}`
-    await writeFileAtomic(
-      join(this.options.folder, `${name}.ndjson`),
-      toNdjson(rest.rows),
-    )
+    const { saveDir } = this.options
+    await writeFileAtomic(join(saveDir, `${name}.ndjson`), toNdjson(rest.rows))
     const checked = { history: rest.history, model: 'kv', found } as const
-    const diagram = await new HistoryPages(this.options.folder).draw(name, checked)
+    const diagram = await new HistoryPages(saveDir).draw(name, checked)
     this.options.onNotice({ event: 'picture', round: number, picture: diagram })
-  }
-
-  /** Skips directories left by earlier runs. */
-  private nextSaveDir(): string {
-    do this.saveCount += 1
-    while (existsSync(join(this.options.folder, `saved-${this.saveCount}`)))
-    return `saved-${this.saveCount}`
   }
 
   private async saveHistory(outDir: string): Promise<string | null> {
@@ -362,7 +361,7 @@ export class ClusterMonitor {
     }
     const found = checkLinearizability(history, { model: 'kv', split: true, limits })
     const checked = { history, model: 'kv', found } as const
-    return baseName(await new HistoryPages(outDir).draw('console', checked))
+    return basename(await new HistoryPages(outDir).draw('console', checked))
   }
 }
 
@@ -376,8 +375,26 @@ function describeResult({ result, reason }: OperationReport): string {
   return `version ${version}, previous value: ${previous === null ? 'none' : JSON.stringify(previous)}`
 }
 
-function baseName(file: string): string {
-  return file.slice(file.lastIndexOf('/') + 1)
+/** Takes the first name that no other run has, even one that is saving right now. */
+function createSaveDir(parent: string): string {
+  mkdirSync(parent, { recursive: true })
+  for (let number = 1; ; number += 1) {
+    const folder = join(parent, `saved-${number}`)
+    // This returns nothing if the directory exists.
+    if (mkdirSync(folder, { recursive: true })) return folder
+  }
+}
+
+/** @returns a path at which a server's output will outlast the cluster's directory. */
+function keepOutput(file: string, { folder, saveDir }: MonitorOptions): string {
+  if (folder === saveDir) return file
+  const copy = join(saveDir, `${basename(folder)}-${basename(file)}`)
+  try {
+    cpSync(file, copy)
+    return copy
+  } catch {
+    return file
+  }
 }
 
 function toNdjson(rows: readonly object[]): string[] {

@@ -57,6 +57,8 @@ export interface ConsoleResponse {
 /** A directory, relative to the page's URL, and the pages in it. */
 export interface SavedRun {
   readonly folder: string
+  /** Where it is on disk. */
+  readonly path: string
   readonly timeline: string
   /** Null if the console sent no operations. */
   readonly history: string | null

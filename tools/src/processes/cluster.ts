@@ -29,7 +29,11 @@ export interface ClusterOptions extends AddressOptions {
   /** Called with each line of the merged test log, including fault events. */
   readonly onLine: (line: MergedLine) => void
   /** Called when a server exits on its own. */
-  readonly onUnexpectedExit: (id: number, exitStatus: ExitStatus) => void
+  readonly onUnexpectedExit: (
+    id: number,
+    exitStatus: ExitStatus,
+    outputFile: string,
+  ) => void
   readonly onBug?: (bug: ThrownBug) => void
 }
 
@@ -353,7 +357,7 @@ export class Cluster implements ClusterHandle {
     }
     const text = `server ${id} exited unexpectedly (${exitReason})`
     this.logFault(text, { kind: 'crash', peer: id })
-    this.options.onUnexpectedExit(id, exitStatus)
+    this.options.onUnexpectedExit(id, exitStatus, this.outputFile(id))
   }
 
   private hasExited(id: number): boolean {

@@ -4,14 +4,22 @@
 import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
+import { execa } from 'execa'
 import { request } from 'undici'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import type { SavedRun } from '../../src/cluster/page-data.ts'
 import { runHere } from '../run-here.ts'
 import { isProcessRunning, startClusterCommand } from './command.ts'
 
 /** Long enough for processes to start and exit on a busy machine. */
 const LONG_WAIT = { timeout: 60_000 }
 vi.setConfig({ testTimeout: 240_000 })
+
+async function save(page: string): Promise<SavedRun> {
+  return (
+    await request(`${page}save`, { method: 'POST' })
+  ).body.json() as Promise<SavedRun>
+}
 
 test("accepts requests only from the page's origin and with its token", async () => {
   const { ready } = await startClusterCommand('--servers', '1')
@@ -70,21 +78,31 @@ test('kill -9 leaves no server running, not even a paused one', async () => {
     .toEqual([])
 })
 
-test('Ctrl-C exits with 0 and removes the temporary files', async () => {
-  const { command, events, ready } = await startClusterCommand('--servers', '1')
+test('Ctrl-C exits with 0, and removes the data but no file that it named', async () => {
+  const { command, events, ready } = await startClusterCommand('--servers', '2')
   // There is nothing to save until the first event arrives.
-  const save = async () =>
-    (await request(`${ready.page}save`, { method: 'POST' })).statusCode
-  await expect.poll(save, LONG_WAIT).toBe(200)
-  const saved = events.find(({ event }) => event === 'saved')
-  const folder = dirname(saved?.folder as string)
-  expect(existsSync(folder)).toBe(true)
+  await expect.poll(() => save(ready.page), LONG_WAIT).toHaveProperty('folder')
+  const saves = await Promise.all([save(ready.page), save(ready.page)])
+  expect(saves[0].path).not.toBe(saves[1].path)
+  const [crashing, running] = ready.servers.map(({ pid }) => pid) as [number, number]
+  const { stdout } = await execa('ps', ['-ww', '-o', 'args=', '-p', String(running)])
+  const dataDir = /--data (.*server-1)/.exec(stdout)?.[1] as string
+  expect(existsSync(dataDir)).toBe(true)
+  process.kill(crashing, 'SIGKILL')
+  const { log } = await vi.waitUntil(
+    () => events.find(({ event }) => event === 'death'),
+    LONG_WAIT,
+  )
+  onTestFinished(() => rmSync(log as string))
   command.kill('SIGINT')
   expect((await command).exitCode).toBe(0)
-  expect(existsSync(folder)).toBe(false)
-  await expect
-    .poll(() => ready.servers.filter(({ pid }) => isProcessRunning(pid)), LONG_WAIT)
-    .toEqual([])
+  expect(existsSync(dirname(dataDir))).toBe(false)
+  const kept = [
+    log as string,
+    ...saves.map(({ path, timeline }) => join(path, timeline)),
+  ]
+  expect(kept.filter((file) => !existsSync(file))).toEqual([])
+  await expect.poll(() => isProcessRunning(running), LONG_WAIT).toBe(false)
 })
 
 test('with --data, the store and saved runs survive kill -9', async () => {
@@ -105,8 +123,6 @@ test('with --data, the store and saved runs survive kill -9', async () => {
     )
   }
   await expect.poll(put, LONG_WAIT).toBe(true)
-  const save = async (page: string) =>
-    (await request(`${page}save`, { method: 'POST' })).body.json()
   expect(await save(ready.page)).toMatchObject({ folder: 'saved-1' })
   command.kill('SIGKILL')
   await command

@@ -1,4 +1,5 @@
 /** Starts `npm run cluster -- --json` for a test, with real processes in real time. */
+import { rmSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
@@ -42,6 +43,8 @@ export async function startClusterCommand(...args: readonly string[]) {
   onTestFinished(async () => {
     command.kill('SIGINT')
     await command
+    for (const { event, folder } of events)
+      if (event === 'saved') rmSync(folder as string, { recursive: true, force: true })
   })
   return { command, ready, events }
 }
