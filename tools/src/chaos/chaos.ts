@@ -161,7 +161,6 @@ export class ChaosRun {
           number: roundNumber,
           nextStream,
           clientCount: options.clients,
-          firstClientId: options.servers,
           ms: Math.min(ROUND_MS, endsAt - performance.now()),
           thinkTimeMs: THINK_TIME_MS,
           signal: new AbortController().signal,

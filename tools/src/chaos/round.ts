@@ -13,7 +13,11 @@ import {
   type PartClients,
   RecordedClient,
 } from '../processes/recorded-client.ts'
-import { ClientHistory, historyOfClients } from '../simulator/history.ts'
+import {
+  ClientHistory,
+  FIRST_CLIENT_ID,
+  historyOfClients,
+} from '../simulator/history.ts'
 import type { Random } from '../simulator/random.ts'
 import type { Outcome } from '../testlog/event.ts'
 import { type Divergence, findDivergence } from './divergence.ts'
@@ -29,8 +33,6 @@ export interface RoundOptions {
   /** Returns a fresh random stream on each call. */
   readonly nextStream: () => Random
   readonly clientCount: number
-  /** Servers and clients share one ID space. */
-  readonly firstClientId: number
   /** How long to inject faults for. */
   readonly ms: number
   /** A client's average delay between operations. */
@@ -92,9 +94,10 @@ export async function runRound(options: RoundOptions): Promise<RoundResult> {
         options.onComplete?.(report)
       },
     })
+  // The first ID belongs to the dashboard's console.
   const workloads = Array.from({ length: options.clientCount }, (_, i) => {
     const random = nextStream()
-    const client = newClient(options.firstClientId + i, random)
+    const client = newClient(FIRST_CLIENT_ID + 1 + i, random)
     return runWorkload(client, { keys, random, options, signal })
   })
   await runFaultSchedule(faults, {
@@ -104,7 +107,7 @@ export async function runRound(options: RoundOptions): Promise<RoundResult> {
   await cluster.faults.heal()
   stopClients.abort()
   await Promise.all(workloads)
-  const reader = newClient(options.firstClientId + options.clientCount, nextStream())
+  const reader = newClient(FIRST_CLIENT_ID + 1 + options.clientCount, nextStream())
   const problem = await readAllKeys(reader, keys, nextBug)
   const divergence = problem ? null : await awaitConvergence(cluster, nextBug)
   await reader.close()

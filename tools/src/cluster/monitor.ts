@@ -24,7 +24,7 @@ import {
 import { fetchText } from '../processes/requests.ts'
 import { RotatingLog } from '../processes/rotating-log.ts'
 import type { ServerStatus } from '../processes/server-state.ts'
-import { ClientHistory } from '../simulator/history.ts'
+import { ClientHistory, FIRST_CLIENT_ID } from '../simulator/history.ts'
 import { randomStreams } from '../simulator/random.ts'
 import { HistoryPages } from '../viz/history-pages.ts'
 import { writeTimelines } from '../viz/index.ts'
@@ -144,7 +144,7 @@ export class ClusterMonitor {
     this.consoleClient = new RecordedClient({
       cluster: deps.cluster,
       clients: deps.clients,
-      id: options.servers,
+      id: FIRST_CLIENT_ID,
       history: this.history,
       timeoutMs: CONSOLE_TIMEOUT_MS,
       random: Math.random,
@@ -306,7 +306,7 @@ export class ClusterMonitor {
   }
 
   private async runChaos(signal: AbortSignal): Promise<void> {
-    const { cluster, clients, nextStream, options } = this
+    const { cluster, clients, nextStream } = this
     while (!signal.aborted) {
       this.roundsStarted += 1
       const round = await runRound({
@@ -317,8 +317,6 @@ export class ClusterMonitor {
         number: this.roundsStarted,
         keyPrefix: this.chaosPrefix,
         clientCount: CHAOS_CLIENTS,
-        // The first client ID belongs to the console.
-        firstClientId: options.servers + 1,
         ms: ROUND_MS,
         thinkTimeMs: THINK_TIME_MS,
       })
