@@ -220,8 +220,10 @@ export class Cluster implements ClusterHandle {
   async status(id: number): Promise<ServerStatus | null> {
     if (this.processState(id) !== 'runs') return null
     const status = await fetchStatus(this.address(id))
-    const { members = [], removed = [] } = status ?? {}
-    this.markRemoved(removed)
+    if (!status) return null
+    const { members, removed = [], commitIndex, log } = status
+    // Until it commits, a removal can be undone.
+    if (commitIndex === log.last) this.markRemoved(removed)
     this.addressBook.reserveIds([...members.map((member) => member.id), ...removed])
     return status
   }
@@ -275,7 +277,11 @@ export class Cluster implements ClusterHandle {
   markRemoved(ids: readonly number[]): void {
     for (const id of ids) this.removedIds.add(id)
     for (const id of this.removedIds) {
-      if (this.processState(id) === 'is down') this.processStates.set(id, 'is gone')
+      if (!this.lastExits.has(id) || this.processState(id) !== 'is down') continue
+      this.processStates.set(id, 'is gone')
+      this.faults.forgetBlock(id)
+      const text = `server ${id} was removed and has exited (${this.lastExit(id)})`
+      this.logFault(text, { kind: 'removed', peer: id })
     }
   }
 
@@ -339,8 +345,9 @@ export class Cluster implements ClusterHandle {
     const exitReason = signal ?? `exit code ${code}`
     this.lastExits.set(id, exitReason)
     if (this.incarnations.get(id) === incarnation) this.processStates.set(id, 'is down')
+    if (this.closeController.signal.aborted) return
     this.markRemoved([])
-    if (incarnation.isKilled || this.closeController.signal.aborted) return
+    if (incarnation.isKilled || this.removedIds.has(id)) return
     this.faults.forgetBlock(id)
     if (code === EXIT_WRITE_FAILED && this.faults.wasDiskRecentlyFull(id)) {
       const text = `server ${id} exited because its disk is full`
@@ -348,13 +355,11 @@ export class Cluster implements ClusterHandle {
       if (!this.faults.isDiskFull(id)) this.launch(id)
       return
     }
-    // Refresh the statuses, since another client may have removed this server.
-    await this.admin.leader()
-    if (this.removedIds.has(id)) {
-      const text = `server ${id} was removed and has exited (${exitReason})`
-      this.logFault(text, { kind: 'crash', peer: id, label: 'exits' })
-      return
-    }
+    // Another client may have removed this server, which exits once that commits.
+    const statuses = await this.statuses()
+    if (code === 0 && statuses.some(({ removed }) => removed?.includes(id)))
+      this.markRemoved([id])
+    if (this.removedIds.has(id)) return
     const text = `server ${id} exited unexpectedly (${exitReason})`
     this.logFault(text, { kind: 'crash', peer: id })
     this.options.onUnexpectedExit(id, exitStatus, this.outputFile(id))

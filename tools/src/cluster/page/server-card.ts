@@ -95,7 +95,7 @@ export class ServerCard {
     const role = isDown ? 'Dead' : (status?.role ?? 'Unknown')
     this.element.className = `card role-${role.toLowerCase()}`
     this.element.dataset.condition = isBlocked ? 'cut off' : condition
-    this.badge.textContent = isDown ? '†' : (ROLE_LETTERS[role] ?? '·')
+    this.badge.textContent = condition === 'is down' ? '†' : (ROLE_LETTERS[role] ?? '·')
     this.stateLabel.textContent = describeState(server, isStalled)
     this.showMembership(standing)
     this.addressLabel.textContent = `${address}${pid === null ? '' : ` · pid ${pid}`}`

@@ -171,14 +171,14 @@ function serverHead(timeline: Timeline, server: Server, row: number): HTMLElemen
   const { lane, label, role, term, isCrashed } = server
   const outsider = timeline.outsiderAt(lane, row)
   const fault = timeline.faultsAt(lane, row).find(({ toRow }) => row < toRow)
-  const note = isCrashed
-    ? 'on disk'
-    : (fault?.label ?? (outsider ? NON_MEMBER_LABELS[outsider.kind] : ''))
-  const status = isCrashed
-    ? 'crashed'
-    : role === 'Dead'
-      ? 'stopped'
-      : `${role.toLowerCase()}, t${term}`
+  const [status, note] = timeline.isRemoved(lane, row)
+    ? ['removed', '']
+    : isCrashed
+      ? ['crashed', 'on disk']
+      : [
+          role === 'Dead' ? 'stopped' : `${role.toLowerCase()}, t${term}`,
+          fault?.label ?? (outsider ? NON_MEMBER_LABELS[outsider.kind] : ''),
+        ]
   const deposed = timeline.deposedAt(lane, row) ? ' deposed' : ''
   return h(
     'th',

@@ -100,13 +100,12 @@ function serverTable(
   const rows = servers.map(({ lane, label, now }) => {
     const { role, term, state } = now
     const roleLabel = h('span', { class: `role role-${roleName(role).toLowerCase()}` })
-    roleLabel.append(
-      h('b', { 'aria-hidden': 'true' }, roleLetter(role)),
-      ` ${roleName(role)}`,
-    )
+    const letter = h('b', { 'aria-hidden': 'true' }, roleLetter(role))
+    const isRemoved = timeline.isRemoved(lane, row)
+    roleLabel.append(...(isRemoved ? ['Removed'] : [letter, ` ${roleName(role)}`]))
     if (timeline.deposedAt(lane, row)) roleLabel.classList.add('deposed')
     const nonMember = timeline.outsiderAt(lane, row)
-    if (nonMember) {
+    if (nonMember && !isRemoved) {
       roleLabel.classList.add('outsider')
       roleLabel.append(h('small', {}, ` ${NON_MEMBER_LABELS[nonMember.kind]}`))
     }

@@ -71,7 +71,7 @@ function tell(timeline: Timeline): Moment[] {
       addMilestone(timeline, moments, milestone)
   }
   for (const { lane, kind, fromRow, toRow } of outsiders) {
-    if (kind !== 'gone' && toRow === timeline.rows)
+    if ((kind === 'new' || kind === 'learns') && toRow === timeline.rows)
       moments.addAbout(
         'membership',
         fromRow,

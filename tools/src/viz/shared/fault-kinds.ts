@@ -27,6 +27,7 @@ export function kindEndedBy({ kind, rate, over }: Fault): string | null {
 const SERVER_VERBS: ReadonlyMap<string, readonly [one: string, several?: string]> =
   new Map([
     ['crash', ['crashed']],
+    ['removed', ['left the cluster']],
     ['pause', ['was paused', 'were paused']],
     ['resume', ['resumed']],
     ['disconnect', ['was isolated', 'were isolated']],

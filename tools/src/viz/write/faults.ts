@@ -37,6 +37,10 @@ export class FaultSpans {
     const endedKind = kindEndedBy(fault)
     if (kind === 'heal') {
       this.endWhere(row, (span) => span.kind === 'partition' || span.kind === 'cut')
+    } else if (kind === 'removed') {
+      const isAffected = (span: ActiveFault) =>
+        span.place === target || span.to === target
+      this.endWhere(row, isAffected, 'removed')
     } else if (endedKind !== null) {
       const isSameFault = (span: ActiveFault) =>
         (span.kind === endedKind && span.to === fault.to) ||
@@ -136,6 +140,8 @@ function faultLabels(fault: Fault, direction = destinationSuffix(fault.to)): Lab
       return ['asked to join', 'asked to join']
     case 'remove-server':
       return ['asked to leave', 'asked to leave']
+    case 'removed':
+      return ['removed', 'removed']
     case 'transfer':
       return ['asked to lead', 'asked to lead']
     case 'restore':

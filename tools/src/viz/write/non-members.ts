@@ -14,12 +14,14 @@ export class NonMemberSpans {
 
   add(row: number, id: number, { members, lastLogIndex = 0 }: State): void {
     if (!Array.isArray(members)) return
-    const kind = this.classify(id, members, lastLogIndex)
-    const current = this.openSpans.get(id)
-    if (kind === (current?.kind ?? null)) return
-    if (current) this.spans.push({ id, ...current, toRow: row })
-    this.openSpans.delete(id)
-    if (kind) this.openSpans.set(id, { kind, fromRow: row })
+    if (this.openSpans.get(id)?.kind === 'removed') return
+    if (members.includes(id)) this.seenAsMember.add(id)
+    this.begin(row, id, members.includes(id) ? null : this.classify(id, lastLogIndex))
+  }
+
+  /** The server may not know: it can be removed while it's down. */
+  remove(row: number, id: number): void {
+    this.begin(row, id, 'removed')
   }
 
   /** Nothing can be added after this. */
@@ -29,12 +31,18 @@ export class NonMemberSpans {
     return this.spans.sort((a, b) => a.fromRow - b.fromRow)
   }
 
-  private classify(id: number, members: readonly unknown[], lastLogIndex: number) {
-    if (members.includes(id)) {
-      this.seenAsMember.add(id)
-      return null
-    }
+  private begin(row: number, id: number, kind: Kind | null): void {
+    const current = this.openSpans.get(id)
+    if (kind === (current?.kind ?? null)) return
+    if (current) this.spans.push({ id, ...current, toRow: row })
+    this.openSpans.delete(id)
+    if (kind) this.openSpans.set(id, { kind, fromRow: row })
+  }
+
+  private classify(id: number, lastLogIndex: number): Kind {
     if (this.seenAsMember.has(id)) return 'gone'
-    return lastLogIndex > 0 ? 'learns' : 'new'
+    if (lastLogIndex === 0) return 'new'
+    const before = this.openSpans.get(id)?.kind
+    return before === 'new' || before === 'learns' ? 'learns' : 'unknown'
   }
 }
