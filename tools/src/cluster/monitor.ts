@@ -228,7 +228,7 @@ export class ClusterMonitor {
     if (this.window.total === 0) throw new UsageError('there are no events yet')
     const outDir = createSaveDir(this.options.saveDir)
     const file = join(outDir, 'test-log.ndjson')
-    await writeFileAtomic(file, decodeUtf8(this.log.bytes()))
+    await writeFileAtomic(file, this.savedLog())
     const { pages } = await writeTimelines({ inputs: [file], outDir })
     const history = await this.saveHistory(outDir)
     this.options.onNotice({ event: 'saved', folder: outDir })
@@ -348,6 +348,15 @@ export class ClusterMonitor {
     this.options.onNotice({ event: 'picture', round: number, picture: diagram })
   }
 
+  /** The log so far, with an end of its own, since the cluster's log goes on. */
+  private async *savedLog(): AsyncGenerator<string, void> {
+    const decoder = new TextDecoder()
+    for await (const chunk of this.log.bytes())
+      yield decoder.decode(chunk, { stream: true })
+    const end = { event: 'test-end', msg: 'the run was saved', status: 'log' } as const
+    yield `${this.cluster.formatLine(end)}\n`
+  }
+
   private async saveHistory(outDir: string): Promise<string | null> {
     const { rows } = this.history
     if (rows.length === 0) return null
@@ -397,9 +406,4 @@ function keepOutput(file: string, { folder, saveDir }: MonitorOptions): string {
 
 function toNdjson(rows: readonly object[]): string[] {
   return rows.map((row) => `${JSON.stringify(row)}\n`)
-}
-
-async function* decodeUtf8(bytes: AsyncIterable<Buffer>): AsyncGenerator<string, void> {
-  const decoder = new TextDecoder()
-  for await (const chunk of bytes) yield decoder.decode(chunk, { stream: true })
 }

@@ -37,6 +37,8 @@ export interface ClusterOptions extends AddressOptions {
   readonly onBug?: (bug: ThrownBug) => void
 }
 
+type LineFields = Omit<TestLogLine, 'time' | 'test'>
+
 interface ThrownBug extends Bug {
   /** Null if a client threw it. */
   readonly server: number | null
@@ -244,10 +246,14 @@ export class Cluster implements ClusterHandle {
   }
 
   /** Adds a line to the test log. */
-  log(fields: Omit<TestLogLine, 'time' | 'test'>): void {
+  log(fields: LineFields): void {
+    this.merger.add('cluster', this.formatLine(fields), now())
+  }
+
+  formatLine(fields: LineFields): Buffer {
     // The servers use this name too. With another, the log would hold two runs.
     const line = { time: now(), test: basePartName(this.part), ...fields }
-    this.merger.add('cluster', Buffer.from(JSON.stringify(line)), now())
+    return Buffer.from(JSON.stringify(line))
   }
 
   /** Emits the lines that are waiting for earlier ones. */

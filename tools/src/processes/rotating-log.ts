@@ -1,6 +1,5 @@
-import { createWriteStream, rmSync, type WriteStream } from 'node:fs'
+import { createReadStream, createWriteStream, rmSync, type WriteStream } from 'node:fs'
 import { join } from 'node:path'
-import { readChunks } from '../cli/input.ts'
 
 /** A test log on disk that rotates its files and keeps only the most recent ones. */
 export class RotatingLog {
@@ -25,13 +24,15 @@ export class RotatingLog {
     this.stream?.write(`${line}\n`)
   }
 
-  /** The contents of the remaining files, oldest first. */
+  /** The remaining lines so far, oldest first. Later ones may be only half written. */
   async *bytes(): AsyncGenerator<Buffer, void> {
-    await new Promise((resolve) => {
-      if (this.stream) this.stream.write('', resolve)
-      else resolve(null)
-    })
-    for (const file of [...this.files]) yield* readChunks(file)
+    const { stream } = this
+    if (!stream) return
+    const earlier = this.files.slice(0, -1)
+    await new Promise((resolve) => stream.write('', resolve))
+    const end = stream.bytesWritten - 1
+    for (const file of earlier) yield* createReadStream(file)
+    yield* createReadStream(stream.path, { end })
   }
 
   end(): void {
