@@ -274,6 +274,27 @@ pageTest(
       '3 of 3 available',
     )
     expect(await get(await waitForLeader(page))).toContain('"red"')
+    await page.locator('.states').getByText('Removed').waitFor(LONG_WAIT)
+    expect(await page.locator('main').innerText()).not.toMatch(/crashed|Dead/)
+    expect(await page.locator('.table').innerText()).toContain('c100')
+
+    for (const [width, height] of [
+      [960, 800],
+      [380, 740],
+    ] as const) {
+      await page.setViewportSize({ width, height })
+      const [rows, logs, details] = await Promise.all(
+        ['.table', '.logs', 'aside'].map(async (selector) => {
+          const box = await page.locator(selector).boundingBox()
+          const { x = 0, y = 0, width = 0, height = 0 } = box ?? {}
+          return { top: y, bottom: y + height, left: x, right: x + width }
+        }),
+      )
+      if (!rows || !logs || !details) throw new Error('a panel is missing')
+      expect(rows.bottom - rows.top).toBeLessThan(height)
+      expect(rows.bottom).toBeLessThanOrEqual(Math.min(logs.top, details.top) + 1)
+      expect(logs.bottom <= details.top || details.right <= logs.left + 1).toBe(true)
+    }
 
     expect(await seriousAccessibilityProblems(page)).toEqual([])
     // Rejected actions (409) are expected and aren't page errors.
@@ -330,6 +351,7 @@ pageTest('cuts a link one way, then saves the run and opens it', async () => {
     const saved = await browser.newPage()
     await saved.goto(new URL(href ?? '', page.url()).href)
     await saved.waitForSelector(selector ?? '', LONG_WAIT)
+    expect(await saved.locator('body').innerText()).not.toMatch(/unfinished/i)
     await saved.close()
   }
   expect(errors).toEqual([])

@@ -100,9 +100,9 @@ export class ServerCard {
     this.showMembership(standing)
     this.addressLabel.textContent = `${address}${pid === null ? '' : ` · pid ${pid}`}`
     this.indexList.replaceChildren(
-      ...definitionPair('last', status?.log.last),
-      ...definitionPair('committed', status?.commitIndex),
-      ...definitionPair('applied', status?.lastApplied),
+      definitionPair('last', status?.log.last),
+      definitionPair('committed', status?.commitIndex),
+      definitionPair('applied', status?.lastApplied),
     )
     setLabel(this.killButton, isDown ? 'Restart' : 'Kill −9')
     setLabel(this.pauseButton, condition === 'stands still' ? 'Resume' : 'Pause')
@@ -214,8 +214,8 @@ function describeState(
   return `${role}, term ${term}${problem}`
 }
 
-function definitionPair(name: string, value: number | undefined): HTMLElement[] {
-  return [h('dt', {}, name), h('dd', {}, value === undefined ? '–' : String(value))]
+function definitionPair(name: string, value: number | undefined): HTMLElement {
+  return h('div', {}, h('dt', {}, name), h('dd', {}, String(value ?? '–')))
 }
 
 /** Rewriting an unchanged label would disturb a click or the focus. */
