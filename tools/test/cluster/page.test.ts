@@ -275,7 +275,7 @@ pageTest(
     )
     expect(await get(await waitForLeader(page))).toContain('"red"')
     await page.locator('.states').getByText('Removed').waitFor(LONG_WAIT)
-    expect(await page.locator('main').innerText()).not.toMatch(/crashed|Dead/)
+    expect(await page.locator('.logs').innerText()).toContain(`S${first} removed`)
     expect(await page.locator('.table').innerText()).toContain('c100')
 
     for (const [width, height] of [

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { LogWindow } from '../../src/viz/log-window.ts'
 import { bytesToStream, decodeTimeline } from '../../src/viz/page/decode.ts'
-import { rowText } from '../../src/viz/page/labels.ts'
+import { roleName, rowText } from '../../src/viz/page/labels.ts'
 import { Timeline } from '../../src/viz/page/timeline.ts'
 
 const WINDOW_SIZE = 100
@@ -87,4 +87,38 @@ test('an event keeps its time when earlier ones are evicted', async () => {
   const after = await openTimeline(window)
   expect(after.rows).toBeLessThan(before.rows)
   expect(after.clock.time(after.rows - 2)).toBe(before.clock.time(before.rows - 1))
+})
+
+const inCluster = (server: number, members: number[], lastLogIndex = 5) => ({
+  server,
+  role: 'Follower',
+  state: { members, lastLogIndex },
+})
+const fault = (kind: string, peer: number) => ({ event: 'fault', fault: { kind, peer } })
+
+test.each([
+  ['that knew', [inCluster(0, [1, 2])]],
+  ['that was down', [fault('crash', 0)]],
+  ['that was isolated', [fault('disconnect', 0)]],
+])('a removed server %s is only removed, even after eviction', async (_name, lines) => {
+  const window = windowWith(inCluster(0, [0, 1, 2]), ...lines, fault('removed', 0), {})
+  for (const isEvicted of [false, true]) {
+    if (isEvicted) evictAllEvents(window)
+    const timeline = await openTimeline(window)
+    const at = [timeline.laneOfServer(0), timeline.rows - 1] as const
+    expect(timeline.outsiderAt(...at)?.kind).toBe('removed')
+    expect(roleName(timeline.roleAt(...at))).toBe('Dead')
+    expect(timeline.faultsAt(...at)).toEqual([])
+  }
+})
+
+test('calls a server a learner only if the window shows it joining', async () => {
+  const leaving = [inCluster(0, [0, 1, 2]), inCluster(0, [1, 2])]
+  const window = windowWith(...leaving)
+  evictAllEvents(window)
+  for (const index of [0, 1, 2]) addEvent(window, inCluster(3, [1, 2], index))
+  const timeline = await openTimeline(window)
+  const kindOf = (id: number) =>
+    timeline.outsiderAt(timeline.laneOfServer(id), timeline.rows - 1)?.kind
+  expect([0, 3].map(kindOf)).toEqual(['unknown', 'learns'])
 })
