@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { part as part4 } from '../../../part4/test/lab.ts'
 import { part as part7 } from '../../../part7/test/lab.ts'
 import { describeQuorum } from '../../src/cluster/headline.ts'
-import { findQuorum } from '../../src/processes/quorum.ts'
+import { findQuorum, type Observation } from '../../src/processes/quorum.ts'
 import type { ServerStatus } from '../../src/processes/server-state.ts'
 import { beginFault, endFault } from '../../src/simulator/faults/index.ts'
 import type { Part } from '../../src/simulator/part.ts'
@@ -158,19 +158,69 @@ describe.each([
   })
 })
 
-test.each([
-  [20, 0],
-  [5_000, undefined],
-  [null, undefined],
-])('a member added by hand, last heard %s ms ago', (heardMsAgo, leader) => {
-  const status = {
-    id: 0,
-    role: 'Leader',
-    term: 1,
-    log: { first: 1, last: 3 },
-    members: [{ id: 0 }, { id: 1 }, { id: 9 }],
-    peers: [1, 9].map((id) => ({ id, heardMsAgo: id === 9 ? heardMsAgo : 20 })),
-  } as unknown as ServerStatus
-  const quorum = findQuorum({ ids: [0, 1], running: [status], isCut: () => false })
-  expect(quorum.leader?.id).toBe(leader)
+/** A follower in term 1, whose log holds this configuration at index `last`. */
+function server(id: number, ids = [0, 1, 2], fields: object = {}, last = 1) {
+  const members = ids.map((member) => ({ id: member }))
+  const status = { id, role: 'Follower', term: 1, log: { last }, members, peers: [] }
+  return { ...status, ...fields } as unknown as ServerStatus
+}
+
+const leading = (fields: object = {}) =>
+  server(0, [0, 1, 2], { role: 'Leader', ...fields })
+const heard = (heardMsAgo: number | null) => ({ peers: [{ id: 2, heardMsAgo }] })
+const LEADS = 'Server 0 is the leader in term 1.'
+
+/** These pass too quickly, or arise too rarely, for the runs above. */
+test.each<[string, Partial<Observation>, string, string]>([
+  [
+    'an isolated leader that has no successor yet',
+    { running: [leading({ blocked: true }), server(1), server(2)] },
+    STALLED,
+    '2 of 3',
+  ],
+  [
+    'a leader whose followers have moved on',
+    { running: [leading(), server(1, [0, 1, 2], { term: 2 })] },
+    STALLED,
+    '2 of 3',
+  ],
+  [
+    'a new configuration that only a dead server knows',
+    { running: [server(1), server(2)], silent: [server(0, [0, 1, 2, 3], {}, 2)] },
+    NO_LEADER,
+    '2 of 3',
+  ],
+  [
+    'a minority beside an isolated server',
+    {
+      running: [0, 1, 2].map((id) => server(id, [0, 1, 2, 3, 4])),
+      isCut: (from) => from === 0,
+    },
+    NO_QUORUM,
+    'At most 2 of 5',
+  ],
+  [
+    'a removed server that does not know it',
+    { running: [server(2)], silent: [server(0, [0, 1], {}, 2)] },
+    NO_QUORUM,
+    '0 of 2',
+  ],
+  [
+    'members that only a removed server reaches',
+    {
+      running: [server(0), server(1), server(3)],
+      isCut: (from, to) => from === 0 && to === 1,
+    },
+    NO_QUORUM,
+    '1 of 3',
+  ],
+  ['a member added by hand', { ids: [0], running: [leading(heard(9))] }, LEADS, '2 of'],
+  ['one that is down', { ids: [0], running: [leading(heard(5e3))] }, NO_QUORUM, '1 of'],
+  ['a server just killed', { running: [leading(heard(9))] }, NO_QUORUM, '1 of 3'],
+])('the headline is true of %s', (_name, observation, verdict, count) => {
+  const defaults = { ids: [0, 1, 2, 3], running: [], isCut: () => false }
+  expect(describeQuorum(findQuorum({ ...defaults, ...observation }))).toEqual({
+    verdict,
+    count: expect.stringContaining(count),
+  })
 })
