@@ -285,7 +285,6 @@ export class Cluster implements ClusterHandle {
     for (const id of this.removedIds) {
       if (!this.lastExits.has(id) || this.processState(id) !== 'is down') continue
       this.processStates.set(id, 'is gone')
-      this.faults.forgetBlock(id)
       const text = `server ${id} was removed and has exited (${this.lastExit(id)})`
       this.logFault(text, { kind: 'removed', peer: id })
     }
@@ -352,9 +351,9 @@ export class Cluster implements ClusterHandle {
     this.lastExits.set(id, exitReason)
     if (this.incarnations.get(id) === incarnation) this.processStates.set(id, 'is down')
     if (this.closeController.signal.aborted) return
+    this.faults.endBlock(id)
     this.markRemoved([])
     if (incarnation.isKilled || this.removedIds.has(id)) return
-    this.faults.forgetBlock(id)
     if (code === EXIT_WRITE_FAILED && this.faults.wasDiskRecentlyFull(id)) {
       const text = `server ${id} exited because its disk is full`
       this.logFault(text, { kind: 'crash', peer: id })

@@ -42,15 +42,10 @@ export class FaultInjector {
     return true
   }
 
-  /** Records that a server is no longer isolated, and logs it if it was. */
+  /** Logs the end of a block, if any. It lives in the server's memory, so an exit ends it. */
   endBlock(id: number): void {
     if (!this.blockedIds.delete(id)) return
     this.cluster.logFault(`reconnect server ${id}`, { kind: 'reconnect', peer: id })
-  }
-
-  /** A block lives in the server's memory, so it ends when the server exits. */
-  forgetBlock(id: number): void {
-    this.blockedIds.delete(id)
   }
 
   /** Cuts one direction only. */

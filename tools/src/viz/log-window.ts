@@ -97,6 +97,8 @@ export class LogWindow {
     const { kind, peer, from, to } = fault
     const endedKind = kindEndedBy(fault)
     const key = `${endedKind ?? kind} ${peer ?? from} ${to}`
+    // A crash also ends a pause.
+    if (kind === 'crash') this.faults.delete(`pause ${peer} ${to}`)
     if (endedKind === null) this.faults.set(key, line)
     else this.faults.delete(key)
   }

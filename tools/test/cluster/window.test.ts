@@ -68,14 +68,17 @@ test("remembers a server's state after its events are evicted", async () => {
 test('an unhealed fault stays active after its event is evicted', async () => {
   const window = windowWith(
     { event: 'fault', fault: { kind: 'crash', peer: 0 } },
+    { event: 'fault', fault: { kind: 'pause', peer: 2 } },
     { event: 'fault', fault: { kind: 'crash', peer: 2 } },
     { event: 'fault', fault: { kind: 'restart', peer: 2 } },
   )
   evictAllEvents(window)
   const timeline = await openTimeline(window)
-  const isDown = (id: number) =>
-    timeline.isCrashed(timeline.laneOfServer(id), timeline.rows - 1)
-  expect([0, 1, 2].map(isDown)).toEqual([true, false, false])
+  const faultsOf = (id: number) =>
+    timeline
+      .faultsAt(timeline.laneOfServer(id), timeline.rows - 1)
+      .map(({ kind }) => kind)
+  expect([0, 1, 2].map(faultsOf)).toEqual([['crash'], [], []])
 })
 
 test('an event keeps its time when earlier ones are evicted', async () => {
