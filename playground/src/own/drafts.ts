@@ -1,55 +1,142 @@
-/** Saves what the user has typed in the editor, one draft per part. */
-import type { WebStorage } from 'tools/browser/storage'
+/**
+ * Saves what the user has typed in the editor. A tab remembers one draft of each part.
+ * The storage that all tabs share has each draft under a key of its own, so that no tab
+ * overwrites another's.
+ */
+import { tryStorage } from 'tools/browser/storage'
 import { z } from 'zod/mini'
 
 const draftSchema = z.object({
   text: z.string(),
   /** The edited code that was running when this was typed; null for the original. */
   running: z.nullable(z.string()),
+  /** In ms since the epoch. Releases up to 0939de4c omit it. */
+  savedAt: z.optional(z.number()),
 })
 
 export type Draft = Readonly<z.infer<typeof draftSchema>>
 
+const KEY_PREFIX = 'raft-draft-part'
+
 export class Drafts {
   /** All that there is if the browser's storage is blocked or full. */
   private readonly inMemory = new Map<number, Draft | null>()
-  private readonly storages: readonly (WebStorage | null)[]
+  private readonly tab: Storage | null
+  private readonly shared: Storage | null
 
-  /** @param storages the tab's own, and then the one that outlives the tab. */
-  constructor(...storages: readonly (WebStorage | null)[]) {
-    this.storages = storages
+  constructor(
+    tab = tryStorage('sessionStorage') as Storage | null,
+    shared = tryStorage('localStorage') as Storage | null,
+  ) {
+    this.tab = tab
+    this.shared = shared
   }
 
+  /** This tab's draft, which is null after a reset. A new tab gets the latest one. */
   read(part: number): Draft | null {
-    const draft = this.inMemory.get(part)
-    if (draft !== undefined) return draft
-    for (const storage of this.storages) {
-      try {
-        return draftSchema.parse(JSON.parse(storage?.getItem(keyOf(part)) ?? ''))
-      } catch {
-        // This storage has no draft.
-      }
-    }
-    return null
+    const own = this.inMemory.has(part)
+      ? this.inMemory.get(part)
+      : parse(this.tab, keyOf(part))
+    return own === undefined ? (this.list(part)[0] ?? null) : own
   }
 
-  /** @param draft null deletes it. @returns whether it will survive a reload. */
-  save(part: number, draft: Draft | null): boolean {
+  /** The drafts of all tabs, open or closed, latest first. */
+  list(part: number): Draft[] {
+    return this.sharedDrafts(part)
+      .map(({ draft }) => draft)
+      .filter(({ text }, i, all) => all.findIndex((other) => other.text === text) === i)
+  }
+
+  /** Makes a draft this tab's own. */
+  select(part: number, draft: Draft | null): void {
     this.inMemory.set(part, draft)
-    let isSaved = false
-    for (const storage of this.storages) {
-      try {
-        if (draft) storage?.setItem(keyOf(part), JSON.stringify(draft))
-        else storage?.removeItem(keyOf(part))
-        isSaved ||= storage !== null
-      } catch {
-        // This storage is full.
-      }
+    write(this.tab, keyOf(part), draft)
+  }
+
+  /**
+   * @param draft null resets the part.
+   * @param replaced the text of the draft that the user has edited or reset, if any.
+   * @returns whether the draft will outlive this tab.
+   */
+  save(part: number, draft: Draft | null, replaced: string | null): boolean {
+    const stored = this.sharedDrafts(part)
+    const savedAt = Math.max(Date.now(), (stored[0]?.draft.savedAt ?? 0) + 1)
+    this.select(part, draft && { ...draft, savedAt })
+    if (draft && !this.share(part, { ...draft, savedAt })) return false
+    const matches = stored.filter(({ draft }) => draft.text === replaced)
+    // An older match is another tab's, which this one has happened to retype.
+    for (const { key } of draft ? matches.slice(0, 1) : matches)
+      this.shared?.removeItem(key)
+    return true
+  }
+
+  /** Shares this tab's drafts again, if another tab has edited or reset them. */
+  restore(): void {
+    for (const key of keysIn(this.tab)) {
+      const part = Number(key.slice(KEY_PREFIX.length))
+      const own = parse(this.tab, key)
+      if (own && !this.list(part).some(({ text }) => text === own.text))
+        this.share(part, own)
     }
-    return isSaved
+  }
+
+  private share(part: number, draft: Draft): boolean {
+    const taken = keysIn(this.shared)
+    let id = draft.savedAt ?? 0
+    while (taken.includes(`${keyOf(part)}@${id}`)) id += 1
+    return write(this.shared, `${keyOf(part)}@${id}`, draft)
+  }
+
+  /** Releases up to 0939de4c stored a part's only draft under a key with no `@`. */
+  private sharedDrafts(part: number): { key: string; draft: Draft }[] {
+    return keysIn(this.shared)
+      .filter((key) => key.split('@')[0] === keyOf(part))
+      .flatMap((key) => {
+        const draft = parse(this.shared, key)
+        return draft ? [{ key, draft }] : []
+      })
+      .sort((a, b) => (b.draft.savedAt ?? 0) - (a.draft.savedAt ?? 0))
   }
 }
 
+/**
+ * A tab that edits or resets a draft can't tell whether the tab that typed it is still
+ * open. So an open tab puts its draft back, even after the user has moved on to a chapter.
+ */
+export function protectDrafts(): void {
+  restoreDrafts()
+  // A page that Back restores has missed the storage events in between.
+  for (const type of ['storage', 'pageshow'])
+    window.addEventListener(type, restoreDrafts)
+}
+
+function restoreDrafts(): void {
+  new Drafts().restore()
+}
+
 function keyOf(part: number): string {
-  return `raft-draft-part${part}`
+  return `${KEY_PREFIX}${part}`
+}
+
+function keysIn(storage: Storage | null): string[] {
+  return Object.keys(storage ?? {}).filter((key) => key.startsWith(KEY_PREFIX))
+}
+
+/** @returns undefined if nothing valid is stored. */
+function parse(storage: Storage | null, key: string): Draft | null | undefined {
+  try {
+    return z.nullable(draftSchema).parse(JSON.parse(storage?.getItem(key) ?? ''))
+  } catch {
+    return undefined
+  }
+}
+
+/** @returns false if the storage is blocked or full. */
+function write(storage: Storage | null, key: string, draft: Draft | null): boolean {
+  try {
+    storage?.setItem(key, JSON.stringify(draft))
+    return storage !== null
+  } catch {
+    return false
+  }
 }

@@ -42,7 +42,10 @@ export class CodeEditing {
 
   constructor(actions: CodeEditingActions) {
     this.actions = actions
-    this.editor = new Editor({ run: (part, text) => this.run(part, text) })
+    this.editor = new Editor({
+      run: (part, text) => this.run(part, text),
+      leave: actions.leave,
+    })
     this.element.append(this.editor.element, this.consentDialog)
   }
 
