@@ -1,5 +1,6 @@
 /** Mounts the playground. @returns a function that unmounts it. */
 import './style.css'
+import { protectDrafts } from './own/drafts.ts'
 import { fromHash, LinkError } from './sim/link.ts'
 import { fetchPart } from './sim/part.ts'
 import { findScene, OPENING } from './sim/scenes.ts'
@@ -9,6 +10,7 @@ export async function mountPlayground(
   root: HTMLElement,
   options: AppOptions,
 ): Promise<() => void> {
+  protectDrafts()
   await Promise.all(
     [OPENING.recording.part, ...partsInLink(window.location.hash)].map(fetchPart),
   )
