@@ -75,7 +75,7 @@ test('progress is saved, and corrupt progress is ignored', () => {
   const storage = storageWith(null)
   const progress = {
     current: 7,
-    attempts: { 7: { ...NEW_ATTEMPT, hints: 2, tries: 1 } },
+    attempts: { 7: { ...NEW_ATTEMPT, hints: 2, tries: 1, guesses: ['src/raft.ts:9'] } },
   }
   saveProgress(storage, progress)
   expect(readProgress(storage)).toEqual(progress)

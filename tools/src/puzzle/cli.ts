@@ -8,7 +8,7 @@ import { formatMs } from '../explore/report.ts'
 import { listParts } from '../parts/find.ts'
 import { explainPuzzle } from './explanation.ts'
 import { puzzleCodeDir, repoRelativePath, resolveGuess } from './folder.ts'
-import { checkGuess, type PuzzleSolution } from './judge.ts'
+import { checkGuess, countGuess, type PuzzleSolution } from './judge.ts'
 import { EXIT_UNSOLVED, type PuzzleOptions, puzzleCommand } from './options.ts'
 import {
   formatSolvedCount,
@@ -170,9 +170,11 @@ async function submitGuess(guess: string, { json }: PuzzleOptions): Promise<numb
   const location = resolveGuess(puzzle, solution, guess)
   const verdict = location ? checkGuess(solution, location.file, location.line) : 'wrong'
   const isRight = verdict === 'right'
+  // A line that the reader added has no number in the puzzle's own text.
+  const key = location ? `${location.file}:${location.line}` : `added ${guess}`
   const updated: Attempt = {
     ...attempt,
-    tries: attempt.tries + 1,
+    ...countGuess(attempt, key),
     state: isRight ? 'solved' : attempt.state,
   }
   await saveAttempt(puzzle.number, updated, isRight)

@@ -21,6 +21,8 @@ const attemptSchema = z.strictObject({
   seed: countSchema,
   hints: countSchema,
   tries: countSchema,
+  /** Each as `src/raft.ts:120`, so that repeating one isn't another try. */
+  guesses: z.array(z.string()).optional(),
 })
 
 const progressSchema = z.strictObject({

@@ -22,12 +22,13 @@ export function solutionFromDiff(
   path: string,
 ): PuzzleSolution {
   const text = stripAddedComments(original, buggy)
-  const lines = changedLines(original, text)
+  const definitions = findDefinitions(text, path)
+  const lines = changedLines(original, text, definitions)
   return {
     file: path.slice(path.indexOf('/') + 1),
     text,
     lines,
-    functions: functionsAt(lines, findDefinitions(text, path)),
+    functions: functionsAt(lines, definitions),
   }
 }
 
@@ -63,17 +64,29 @@ function withoutComments(text: string): string {
 }
 
 /** The changed lines. For a deletion, the lines on either side of it. */
-function changedLines(original: string, text: string): number[] {
+function changedLines(
+  original: string,
+  text: string,
+  definitions: readonly Definition[],
+): number[] {
   const lines: number[] = []
+  const besideHelpers: number[] = []
   let nextLine = 1
   const changes = diffLines(original, text)
   for (const [i, { added, removed, count }] of changes.entries()) {
     if (added)
       lines.push(...Array.from({ length: count }, (_, offset) => nextLine + offset))
-    if (removed && !changes[i + 1]?.added) lines.push(nextLine - 1, nextLine)
+    if (removed && !changes[i + 1]?.added) {
+      const isInFunction = functionsAt([nextLine], definitions).some(
+        ({ firstLine }) => firstLine < nextLine,
+      )
+      if (isInFunction) lines.push(nextLine - 1, nextLine)
+      else besideHelpers.push(nextLine - 1, nextLine)
+    }
     if (!removed) nextLine += count
   }
-  return lines
+  // A bug also deletes the helpers that it leaves unused. Their neighbors are innocent.
+  return lines.length > 0 ? lines : besideHelpers
 }
 
 function functionsAt(
@@ -96,7 +109,7 @@ const MAX_GAP_LINES = 8
 const CONTEXT_LINES = 7
 
 function formatExcerpts({ lines, text }: PuzzleSolution): string[] {
-  const sourceLines = text.split('\n')
+  const sourceLines = text.trimEnd().split('\n')
   return groupNearbyLines(lines).map(([first, last]) => {
     const linesAbove = 2 + (first % 4)
     const from = Math.max(1, first - linesAbove)

@@ -38,6 +38,7 @@ test('solving a puzzle moves on to a different one', SLOW, async () => {
   const wrongGuess = await runPuzzle(`--solve ${solution.file}:1`)
   expect(wrongGuess).toMatchObject({ exitCode: 1 })
   expect(wrongGuess.output).toMatch(/^No: /)
+  await runPuzzle(`--solve '${folder}/${solution.file}:1'`)
   const firstHint = await runPuzzle('--hint')
   expect(firstHint.output).toMatch(/^Hint 1 of 3 .*\n?$/)
   const secondHint = await runPuzzle('--hint --json')

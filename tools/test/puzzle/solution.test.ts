@@ -1,8 +1,13 @@
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { applyPatch, parsePatch } from 'diff'
 import { expect, test } from 'vitest'
+import { ROOT } from '../../src/cli/root.ts'
 import { bugReferenceUrls } from '../../src/parts/bug-references.ts'
 import { type GalleryBug, readGallery } from '../../src/parts/gallery-bugs.ts'
+import { explainPuzzle } from '../../src/puzzle/explanation.ts'
 import { originalLineNumber } from '../../src/puzzle/folder.ts'
-import { checkGuess } from '../../src/puzzle/judge.ts'
+import { checkGuess, countGuess } from '../../src/puzzle/judge.ts'
 import { readPuzzleSeeds, readPuzzles } from '../../src/puzzle/puzzles.ts'
 import { hintsFor, solutionForBug, solutionFromDiff } from '../../src/puzzle/solution.ts'
 
@@ -40,6 +45,21 @@ test('for a deleted line, both neighbors are right', () => {
   const solution = solutionForEdit('    this.check()\n', '')
   expect(solution.lines).toEqual([5, 6])
   expect(checkGuess(solution, 'src/raft.ts', 7)).toBe('close')
+})
+
+test('the neighbors of a helper that the bug leaves unused are wrong', () => {
+  const buggy = CODE.replace('+= 1', '+= 2')
+  const helper = 'function helper(): void {}\n'
+  const linesFor = (original: string) => solutionFromDiff(original, buggy, PATH).lines
+  expect(linesFor(`${CODE}\n${helper}`)).toEqual([7])
+  expect(linesFor(CODE.replace('  check()', '  helper() {}\n  check()'))).toEqual([7])
+})
+
+test('a repeated guess is not another try', () => {
+  const once = countGuess({ tries: 4 }, 'src/raft.ts:7')
+  const twice = countGuess(once, 'src/kv.ts:7')
+  expect([once.tries, twice.tries]).toEqual([5, 6])
+  expect(countGuess(twice, 'src/raft.ts:7')).toEqual(twice)
 })
 
 test('comments added by the bug are stripped', () => {
@@ -105,6 +125,23 @@ test.each(readPuzzles())('puzzle $number has an answer and three hints', (puzzle
   for (const hint of hintsFor(solution, bug)) {
     expect(hint).not.toContain(bug.name)
     expect(hint).not.toContain(bug.title)
+  }
+
+  // The explanation and the last hint number the lines as the reader's copy does.
+  const lines = solution.text.trimEnd().split('\n')
+  const original = readFileSync(join(ROOT, bug.path), 'utf8')
+  const { diff } = explainPuzzle(bug, solution)
+  expect(applyPatch(original, diff)).toBe(solution.text)
+  for (const hunk of parsePatch(diff).flatMap(({ hunks }) => hunks)) {
+    const shown = hunk.lines
+      .filter((line) => line[0] !== '-')
+      .map((line) => line.slice(1))
+    expect(shown).toEqual(lines.slice(hunk.newStart - 1).slice(0, shown.length))
+  }
+  for (const excerpt of hintsFor(solution, bug)[2]?.split('…\n') ?? []) {
+    const rows = [...excerpt.matchAll(/^ +(\d+) {2}(.*)/gm)]
+    for (const [, number, text] of rows) expect(text).toBe(lines[Number(number) - 1])
+    expect(rows.some(([, number]) => solution.lines.includes(Number(number)))).toBe(true)
   }
 })
 
