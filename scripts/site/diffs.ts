@@ -3,9 +3,9 @@ import { join } from 'node:path'
 import { sourcePageFor } from '../../docs/.vitepress/source-pages.ts'
 import { ROOT } from '../../tools/src/cli/root.ts'
 import { compareParts } from '../../tools/src/diff/compare.ts'
+import { listSourceFiles } from '../../tools/src/diff/files.ts'
 import { renderDiffPage } from '../../tools/src/diff/page.ts'
 import { git } from '../../tools/src/parts/edited.ts'
-import { readReleasedPart } from '../../tools/src/parts/released-part.ts'
 import { chapterDiff, type PartDiff } from './pages.ts'
 
 const SITE_FONT =
@@ -13,7 +13,7 @@ const SITE_FONT =
 
 /** Writes the page of `npm run diff`, with its links pointing at the site's chapters. */
 export function writeDiff({ from, to }: PartDiff, outDir: string): void {
-  const comparison = compareParts(ROOT, from, to, [from, to].flatMap(ownFiles))
+  const comparison = compareParts(ROOT, from, to, [from, to].flatMap(publishedFiles))
   const html = renderDiffPage(ROOT, comparison, {
     urlOf: siteUrl,
     home: { text: 'Raft in TypeScript', href: '../../' },
@@ -23,10 +23,10 @@ export function writeDiff({ from, to }: PartDiff, outDir: string): void {
   writeFileSync(join(outDir, 'index.html'), html)
 }
 
-/** A part's folder may also hold a reader's keys, logs and data. */
-function ownFiles(part: string): string[] {
+/** The site doesn't even name a reader's own files. An unpacked archive has no git. */
+function publishedFiles(part: string): string[] {
   const tracked = git(ROOT, ['-C', part, 'ls-files', '-z'])
-  return tracked ? tracked.split('\0') : [...readReleasedPart(ROOT, part).files.keys()]
+  return tracked ? tracked.split('\0') : listSourceFiles(join(ROOT, part)).paths
 }
 
 /** The chapter, and the diffs before and after this one. */

@@ -12,12 +12,8 @@ import { ROOT } from '../cli/root.ts'
 import { writableFolder } from '../cli/writable.ts'
 import { basePartName } from '../parts/find.ts'
 import { findFile, readParts } from './arguments.ts'
-import {
-  compareParts,
-  filterComparison,
-  type PartComparison,
-  SKIP_REASON,
-} from './compare.ts'
+import { compareParts, filterComparison, type PartComparison } from './compare.ts'
+import { SKIP_REASON } from './files.ts'
 import { splitLesson } from './lesson.ts'
 import { renderDiffPage, summarizeComparison } from './page.ts'
 
@@ -33,7 +29,8 @@ The page shows the later part's change notes, then the code that its chapter
 teaches. From one part to the next, the changes are grouped by idea. Tests,
 READMEs and plumbing are collapsed at the bottom. For an exercise or a part of
 your own, the page opens on every source file that differs, except in
-src/operation. The page is written to timelines/diff/ and opens in your browser.
+src/operation. Anything that isn't source code, such as keys and data, is only
+named. The page is written to timelines/diff/ and opens in your browser.
 
 Examples:
   npm run diff -- part3                       everything that part 3 changes
@@ -114,9 +111,11 @@ function printSummary(comparison: PartComparison): void {
   const lines = [
     `${from} → ${to}: ${summarizeComparison(comparison)}`,
     ...fileSummaryLines(lesson),
-    ...leftOut.map((path) => `  left out   ${path}  ${SKIP_REASON}`),
     ...(rest.paths.length > 0
       ? [`  the rest   ${summarizeComparison(rest)}; see the page`]
+      : []),
+    ...(leftOut.length > 0
+      ? [`  left out   ${leftOut.join(', ')} (${SKIP_REASON})`]
       : []),
   ]
   printLine(lines.join('\n'))

@@ -5,6 +5,7 @@ import { tryStorage } from '../browser/storage.ts'
 import { listParts } from '../parts/find.ts'
 import { explainedRanges, readChapterPassages } from './chapter.ts'
 import { enclosingDefinitionFinder, type PartComparison } from './compare.ts'
+import { SKIP_REASON } from './files.ts'
 import { type Annotation, renderRows } from './fold.ts'
 import { outlineFor, partNumber, splitLesson } from './lesson.ts'
 import { citeChapter, createLinker, fileAnchor, linkToSteps } from './links.ts'
@@ -75,6 +76,8 @@ export function renderDiffPage(
       summary: summarizeComparison(rest),
     },
     summary: summarizeComparison(comparison),
+    leftOut: comparison.leftOut.join(', '),
+    skipReason: SKIP_REASON,
     style: readAsset('style.css') + readAsset('highlight.css') + (site?.style ?? ''),
     site,
     script: PAGE_SCRIPT,

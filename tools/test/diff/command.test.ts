@@ -16,6 +16,7 @@ import { compareParts } from '../../src/diff/compare.ts'
 import { splitLesson } from '../../src/diff/lesson.ts'
 import { fileAnchor } from '../../src/diff/links.ts'
 import { GROUPED_FILES } from '../../src/diff/outline.ts'
+import { git } from '../../src/parts/edited.ts'
 import { listFolder } from '../../src/parts/files.ts'
 import { seriousAccessibilityProblems } from '../accessibility.ts'
 import { pageTest } from '../browser/page-test.ts'
@@ -114,6 +115,10 @@ test.each([2, 3, 4, 5, 6, 7])(
   (n) => {
     const [from, to] = [`part${n - 1}`, `part${n}`]
     const comparison = compareParts(ROOT, from, to)
+    const tracked = [from, to].flatMap(
+      (part) => git(ROOT, ['-C', part, 'ls-files'])?.match(/.+/g) ?? [],
+    )
+    expect(comparison.paths).toEqual(expect.arrayContaining(tracked))
     const [{ changed, added }] = splitLesson(comparison)
     const lines = [
       ...changed.map(({ diff }) => diff.addedLines + diff.deletedLines),
