@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ROOT } from '../../tools/src/cli/root.ts'
 import { cacheFolder } from '../../tools/src/cli/writable.ts'
+import { listSourceFiles } from '../../tools/src/diff/files.ts'
 import { listFilesRecursively, listFolder } from '../../tools/src/parts/files.ts'
 import { allExamples, type Example } from './examples.ts'
 
@@ -66,8 +67,13 @@ function pagesFor(file: string, cache: string): GeneratedPage[] {
   }))
   const diff = chapterDiff(file)
   if (!diff) return timelines
-  // A diff quotes both READMEs, and links to the chapter's headings.
-  const version = fingerprint([origin, `${diff.from}/README.md`, `${diff.to}/README.md`])
+  // A diff also shows the files outside src and test, and links to the chapter's headings.
+  const others = [diff.from, diff.to].flatMap((part) =>
+    listSourceFiles(join(ROOT, part))
+      .paths.filter((path) => !/^(src|test)\//.test(path))
+      .map((path) => `${part}/${path}`),
+  )
+  const version = fingerprint([origin, ...others])
   const cached = join(cache, `${diff.path}-${version}`)
   return [...timelines, { path: diff.path, origin, cached, diff }]
 }
