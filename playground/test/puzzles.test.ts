@@ -89,7 +89,7 @@ test('progress is saved, and corrupt progress is ignored', () => {
 
 test('a tab that is out of date erases no progress', () => {
   const storage = storageWith(null)
-  const solved = { state: 'solved', hints: 0, tries: 3 } as const
+  const solved = { state: 'solved' as const, hints: 0, tries: 3, guesses: ['a.ts:1'] }
   saveProgress(storage, { current: 7, attempts: { 7: solved, 8: solved } })
   const givenUp = { state: 'given up', hints: 1, tries: 0 } as const
   const merged = saveProgress(storage, {
