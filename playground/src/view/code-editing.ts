@@ -28,7 +28,7 @@ export interface CodeEditingActions {
   /** Shows the part with a change. */
   readonly show: (variant: Variant) => void
   /** Returns to the original code. */
-  readonly leave: () => void
+  readonly leave: () => Promise<void>
 }
 
 export class CodeEditing {
@@ -112,7 +112,7 @@ export class CodeEditing {
   private async run(part: number, text: string): Promise<LoadProblem | null> {
     const change = await createChange(part, text)
     if (!change) {
-      this.actions.leave()
+      void this.actions.leave()
       return null
     }
     const { problem, close } = await createEditedPart(change)
