@@ -1,9 +1,10 @@
 import { App } from '../../viz/page/app.ts'
 import { bytesToStream, decodeTimeline } from '../../viz/page/decode.ts'
 import { button, h } from '../../viz/page/dom.ts'
+import { markFields } from '../../viz/page/field-search.ts'
 import { formatCount } from '../../viz/page/labels.ts'
 import type { LineSource } from '../../viz/page/raw-lines.ts'
-import { markMatches, toSearchable, utf8 } from '../../viz/page/string-table.ts'
+import { toSearchable, utf8 } from '../../viz/page/string-table.ts'
 import { Timeline } from '../../viz/page/timeline.ts'
 
 /**
@@ -136,9 +137,9 @@ class PlainLines implements LineSource {
     return utf8.decode(this.bytes.subarray(start, end))
   }
 
-  async find(text: string): Promise<Uint8Array> {
+  async find(query: string): Promise<Uint8Array> {
     const matchFlags = new Uint8Array(this.timeline.rows)
-    markMatches(toSearchable(this.bytes), this.timeline.rawLength, text, matchFlags)
+    markFields(toSearchable(this.bytes), this.timeline.rawLength, query, matchFlags)
     return matchFlags
   }
 }

@@ -2,14 +2,13 @@ import { renderBanner } from './banner.ts'
 import { sheetHandle } from './bottom-sheet.ts'
 import { findCause, nextInChain } from './causes.ts'
 import { h } from './dom.ts'
-import { isLoss } from './facts/messages.ts'
+import { fieldQuery } from './field-search.ts'
 import {
   applyFilters,
   defaultFilters,
   EMPTY_FILTER_RESULT,
   type FilterResult,
   type Filters,
-  fieldQuery,
 } from './filter.ts'
 import { Fold } from './fold.ts'
 import { helpDialog, renderLegend } from './help.ts'
@@ -31,6 +30,7 @@ import type { ViewMode } from './view-mode.ts'
 
 /** Debounce delay for writing the view to the URL hash. */
 const HASH_DELAY_MS = 150
+const TOAST_MS = 5000
 /** With room for fewer events, the overview folds, and then even a chosen event's logs. */
 const WANTED_EVENTS_IN_VIEW = 12
 const MIN_EVENTS_IN_VIEW = 7
@@ -63,6 +63,7 @@ export class App {
   /** The hash last written or shown, used to detect outside changes. */
   private knownHash: string | null = null
   private hashTimer = 0
+  private toastTimer = 0
   private searchCount = 0
   /** By row, a 1 if its raw line matches a search for a field. */
   private fieldMatches: Uint8Array | null = null
@@ -238,6 +239,7 @@ export class App {
   }
 
   private async setFilters(filters: Partial<Filters>): Promise<void> {
+    this.showToast('')
     this.filters = { ...this.filters, ...filters }
     await this.refilter()
     if (this.selected !== NONE) this.table.reveal(this.selected)
@@ -256,7 +258,9 @@ export class App {
 
   private filterRows(): void {
     const { timeline, filters, fieldMatches, selected, pinned } = this
-    this.filtered = applyFilters(timeline, filters, fieldMatches, [selected, ...pinned])
+    // The reader didn't choose the row that a live run selects.
+    const chosen = this.isFollowing ? [] : [selected, ...pinned]
+    this.filtered = applyFilters(timeline, filters, fieldMatches, chosen)
     this.table.fitLanesTo(this.filtered.rows)
     this.overview.setFound(this.filtered.found)
     this.relayout()
@@ -319,10 +323,14 @@ export class App {
   private select(row: number, withSummary = false): void {
     this.stopFollowing()
     this.setSelected(row, withSummary)
-    const isHidden = this.layout.rows[this.layout.positionOf(row)] !== row
-    // A link to a folded loss gives it a row.
-    if (isHidden && isLoss(this.timeline, row)) this.filterRows()
+    if (this.isHidden(row)) this.filterRows()
+    if (this.isHidden(row))
+      this.showToast('This event is hidden by a filter, so only its details are shown.')
     this.table.reveal(row)
+  }
+
+  private isHidden(row: number): boolean {
+    return this.layout.rows[this.layout.positionOf(row)] !== row
   }
 
   private stopFollowing(): void {
@@ -339,6 +347,8 @@ export class App {
   }
 
   private setSelected(row: number, withSummary = false): void {
+    // A notice is about the event that was selected, unless a live run has moved on.
+    if (row !== this.selected && !this.isFollowing) this.showToast('')
     this.selected = row
     this.table.setSelected(row, this.pinned)
     this.toolbar.showFound(this.filtered, row)
@@ -456,10 +466,6 @@ export class App {
       return
     }
     this.jumpTo(target)
-    const position = this.layout.positionOf(target)
-    if (this.layout.rows[position] !== target) {
-      this.showToast('This event is hidden by a filter, so only its details are shown.')
-    }
   }
 
   /** Follows an event forward: from a send to its arrival, and then to its effects. */
@@ -497,7 +503,9 @@ export class App {
   }
 
   private showToast(text: string): void {
+    clearTimeout(this.toastTimer)
     this.toast.textContent = text
+    if (text) this.toastTimer = window.setTimeout(() => this.showToast(''), TOAST_MS)
   }
 
   private saveHash(): void {

@@ -3,7 +3,7 @@ import { isLoss } from './facts/messages.ts'
 import { type FoldedLosses, foldLosses, NO_LOSSES } from './fold-losses.ts'
 import { citedRows } from './narrative/conflict.ts'
 import { findShownText } from './search.ts'
-import { EVENT, type Timeline } from './timeline.ts'
+import { EVENT, NONE, type Timeline } from './timeline.ts'
 
 /** The search and the filters that hide events from the table. */
 export interface Filters {
@@ -110,7 +110,8 @@ export function defaultFilters(timeline: Timeline): Filters {
 /**
  * @param foundRows for a field query, a 1 for each row whose raw line matches. Rows that
  * display the search text match too.
- * @param chosen the selected and pinned rows, which are never folded into another.
+ * @param chosen the selected and pinned rows. Like the search's matches, they are shown
+ * even if a default filter would hide or fold them.
  */
 export function applyFilters(
   timeline: Timeline,
@@ -127,26 +128,30 @@ export function applyFilters(
   const hits = foundRows?.map((hit, row) => hit | (shown?.[row] ?? 0)) ?? shown
   const eventHidden = events.map((name) => filters.events.includes(name))
   const hidden = { ...EMPTY_FILTER_RESULT.hidden }
-  const cited = citedRows(timeline)
+  const wanted = new Set([...chosen, ...citedRows(timeline), ...timeline.evidenceRows])
+  // A message's arrow needs both of its ends.
+  for (const row of chosen)
+    if (!isLoss(timeline, row)) wanted.add(timeline.otherEnd[row] ?? NONE)
+  const isWanted = (row: number) => hits?.[row] === 1 || wanted.has(row)
+  const unrecognized = events.indexOf(UNRECOGNIZED)
   const isShown = new Uint8Array(timeline.rows)
   let passed = 0
   for (let row = 0; row < timeline.rows; row += 1) {
     const isHeartbeat = timeline.has(row, FLAG.heartbeat) && !isLoss(timeline, row)
-    if (filters.hideHeartbeats && isHeartbeat && !cited.includes(row))
-      hidden.heartbeats += 1
-    else if (filters.hideTeardown && timeline.has(row, FLAG.teardown))
+    const event = timeline.event[row] ?? 0
+    if (filters.hideHeartbeats && isHeartbeat && !isWanted(row)) hidden.heartbeats += 1
+    else if (filters.hideTeardown && timeline.has(row, FLAG.teardown) && !isWanted(row))
       hidden.teardown += 1
     else if (laneHidden[timeline.lane[row] ?? 0]) hidden.servers += 1
     else if (methodHidden[timeline.method[row] ?? 0]) hidden.methods += 1
-    else if (eventHidden[timeline.event[row] ?? 0]) hidden.events += 1
+    else if (eventHidden[event] && !(event === unrecognized && isWanted(row)))
+      hidden.events += 1
     else if (filters.onlyFound && hits?.[row] === 0) hidden.text += 1
     else {
       isShown[row] = 1
       passed += 1
     }
   }
-  const wanted = new Set([...chosen, ...cited, ...timeline.evidenceRows])
-  const isWanted = (row: number) => wanted.has(row) || hits?.[row] === 1
   const losses = filters.foldLosses ? foldLosses(timeline, isShown, isWanted) : NO_LOSSES
   // Timeouts are long enough to survive the loss of one heartbeat.
   for (const [row, { length }] of filters.hideHeartbeats ? losses : []) {
@@ -171,14 +176,4 @@ function rowsWith(marks: Uint8Array): Int32Array {
     count += marks[row] ?? 0
   }
   return rows.subarray(0, count)
-}
-
-/**
- * Turns a field search such as `leaderCommit:4` (or `leaderCommit=4`, as the terminal
- * prints it) into the JSON fragment to look for. Returns null for ordinary text.
- */
-export function fieldQuery(text: string): string | null {
-  const [, name, value] = /^"?(\w+)"?[:=]\s*(\S.*)?$/.exec(text.trim()) ?? []
-  if (name === undefined) return null
-  return `"${name}":${value ?? ''}`
 }

@@ -1,5 +1,6 @@
 import { inflateBase64 } from './decode.ts'
-import { markMatches, toSearchable, utf8 } from './string-table.ts'
+import { markFields } from './field-search.ts'
+import { toSearchable, utf8 } from './string-table.ts'
 import { floorIndex, type Timeline } from './timeline.ts'
 
 /** Size of the LRU cache of inflated chunks: enough to jump between a few places. */
@@ -14,8 +15,8 @@ type ChunkSource = (chunk: number) => string
 /** The original lines of a log. */
 export interface LineSource {
   line(row: number): Promise<string>
-  /** A 1 for each row whose line contains this text; ASCII letters match in any case. */
-  find(text: string): Promise<Uint8Array>
+  /** A 1 for each row whose line matches a `fieldQuery`. */
+  find(query: string): Promise<Uint8Array>
 }
 
 /** Inflates the raw lines on demand, one chunk at a time. */
@@ -53,11 +54,11 @@ export class RawLines implements LineSource {
     )
   }
 
-  async find(text: string): Promise<Uint8Array> {
+  async find(query: string): Promise<Uint8Array> {
     const found = new Uint8Array(this.timeline.rows)
     for (const [chunk, first] of this.firstRows.entries()) {
       const haystack = this.searchCache.get(chunk) ?? (await this.searchableChunk(chunk))
-      markMatches(haystack, this.timeline.rawLength, text, found, first)
+      markFields(haystack, this.timeline.rawLength, query, found, first)
     }
     return found
   }

@@ -3,6 +3,7 @@
  * several columns, and doing that for a million rows on each keystroke would be slow. So
  * we search the columns, and assemble only the rows where a match could span two.
  */
+import { wholeValuePattern } from './field-search.ts'
 import { roleLetter, subjectParts, unknownKind } from './labels.ts'
 import { searchable } from './string-table.ts'
 import { EVENT, NONE, type Timeline } from './timeline.ts'
@@ -25,7 +26,12 @@ export function findShownText(timeline: Timeline, text: string): Uint8Array {
   findInSentences(timeline, text, found)
   findInLanes(timeline, text.toLowerCase(), found)
   timeline.clock.find(text, found)
-  return found
+  const whole = wholeValuePattern(text)
+  if (!whole) return found
+  const showsWhole = (row: number) =>
+    whole.test(timeline.gist.searchableAt(row)) ||
+    bodiesOf(timeline, row, true).some((body) => whole.test(body))
+  return found.map((hit, row) => (hit && showsWhole(row) ? 1 : 0))
 }
 
 function findInSentences(timeline: Timeline, text: string, found: Uint8Array): void {

@@ -87,6 +87,7 @@ export function searchable(text: string): string {
  * Sets a 1 in `found` for each string that contains `text`.
  * @param haystack the concatenated strings, from `toSearchable`.
  * @param lengths each string's length in bytes, read starting at index `first`.
+ * @param accepts a further condition on such a string.
  */
 export function markMatches(
   haystack: string,
@@ -94,6 +95,7 @@ export function markMatches(
   text: string,
   found: Uint8Array,
   first = 0,
+  accepts?: (text: string) => boolean,
 ): void {
   const needle = searchable(text)
   let index = first
@@ -106,7 +108,8 @@ export function markMatches(
     }
     // A match that spans two strings doesn't count. Resume from the next character.
     const isHit = at + needle.length <= end
-    if (isHit) found[index] = 1
+    if (isHit && (accepts?.(haystack.slice(end - (lengths[index] ?? 0), end)) ?? true))
+      found[index] = 1
     at = haystack.indexOf(needle, isHit ? end : at + 1)
   }
 }
