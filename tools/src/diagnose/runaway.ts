@@ -1,5 +1,6 @@
 /** Reports of code that never finishes. */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { TERMINATION_INVARIANT } from '../testlog/invariants.ts'
 import type { Site } from './diagnosis.ts'
 
 export interface Runaway extends Site {
@@ -10,9 +11,6 @@ export interface Runaway extends Site {
   /** The methods on the call stack, outermost first; empty if unknown. */
   readonly stack: readonly string[]
 }
-
-/** The invariant that a run violates if it never finishes. */
-export const TERMINATION_INVARIANT = 'Comes to an End'
 
 /** Thrown from inside the code that would never finish. */
 export class RunawayError extends Error {

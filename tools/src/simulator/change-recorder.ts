@@ -24,6 +24,7 @@ export class ChangeRecorder {
   /** The last entry that reached the state machine, and the retries that it skipped. */
   private lastDelivered = 0
   private readonly skipped = new Map<number, number>()
+  private hasStarted = false
 
   constructor(logger: Pick<Logger, 'info'>) {
     this.logger = logger
@@ -70,6 +71,8 @@ export class ChangeRecorder {
   /** Call this after each event. */
   catchUp(): void {
     if (!this.view) return
+    if (!this.hasStarted) this.checkStart(this.view)
+    this.hasStarted = true
     // An entry can be overwritten in place, which leaves the end of the log as it was.
     this.recordLog(this.view.lastIndex, this.commitIndex + 1)
     this.recordCommit()
@@ -93,6 +96,27 @@ export class ChangeRecorder {
     this.recordCommit()
     const message = `applies entry ${index}: ${describeCommand(command)}`
     this.record({ event: 'apply', index, command }, { lastApplied: index }, message)
+  }
+
+  /**
+   * Volatile state must describe the state machine that the server starts with. If not,
+   * the failure can come much later, at an event that is itself correct.
+   */
+  private checkStart({
+    commitIndex,
+    lastApplied,
+    snapshots,
+    firstIndex,
+  }: ServerView): void {
+    const restored = snapshots?.lastIndex ?? firstIndex - 1
+    const expected = Math.max(restored, this.lastDelivered)
+    const state = { commitIndex, lastApplied }
+    const wrong = Object.entries(state).filter(([, index]) => index !== expected)
+    if (wrong.length === 0) return
+    this.commitIndex = commitIndex
+    const values = wrong.map(([name, index]) => `${name} ${index}`).join(' and ')
+    const message = `starts with ${values} instead of ${expected}`
+    this.record({ event: 'note', faultyStart: { values, expected } }, state, message)
   }
 
   /** Compares from the end backward, and also all entries from `scanFrom` on. */

@@ -48,7 +48,7 @@ const INITIAL_STATE: State = {
 
 /** The fields that we log with each kind of event. Its message or details cover them. */
 const OWN_FIELDS: Readonly<Record<KnownEvent, readonly string[]>> = {
-  note: ['reason', 'ignored'],
+  note: ['reason', 'ignored', 'faultyStart'],
   'test-start': ['part', 'seed', 'network', 'servers', 'replay', 'scripted'],
   'test-end': ['status', 'durationMs', 'error', 'evidence'],
   'test-step': [],

@@ -73,4 +73,13 @@ export interface FailureFields {
   readonly history?: string | undefined
   /** What differs in a failed comparison, since its message may leave that out. */
   readonly diff?: string | undefined
+  /** For a failed `expect.soft`, which the test went on from: its statement's line. */
+  readonly line?: number | undefined
+  /** The test's other failures, in order. */
+  readonly others?: readonly LoggedError[] | undefined
+}
+
+export interface LoggedError extends Omit<FailureFields, 'evidence'> {
+  readonly message: string
+  readonly stack?: string | undefined
 }

@@ -48,6 +48,41 @@ export function defineInvariant(name: string, subject = name): string | null {
   return `${subject} requires that ${DEFINITIONS[name as keyof typeof DEFINITIONS]}.`
 }
 
+/** The names that read as a property. The others read as a clause, or as a heading. */
+const PROPERTY_NAME =
+  /^(\w+ (Safety|Matching|Completeness|Append-Only|Stability)|Monotonic \w+|One Vote per Term|Durability|Linearizability)$/
+
+/** An invariant as the subject or object of a sentence. */
+export function nameInSentence(name: string): string {
+  return PROPERTY_NAME.test(name) ? name : `the invariant “${name}”`
+}
+
+/** The name under which a run fails if it never finishes. */
+export const TERMINATION_INVARIANT = 'Comes to an End'
+
+/** The reader knows these as a stall, a hang or a crash, so a page says that. */
+const PLAIN_FAILURES: ReadonlyMap<string, string> = new Map([
+  ['Availability', 'The cluster stopped making progress'],
+  ['Every Request Is Answered', 'A request never got a response'],
+  ['Catching Up', 'A lagging follower took too long to catch up'],
+  ['Bounded Bytes', 'The leader sent a follower far more than it was missing'],
+  ['Bounded Work', 'The servers set off a storm of messages or timers'],
+  [TERMINATION_INVARIANT, 'The code kept running, and had to be stopped'],
+  ['No Exceptions', 'The code threw an exception'],
+  ['Your Invariant', 'Your invariant was violated'],
+])
+
+/** Says that a run failed under this name, in a sentence without its period. */
+export function describeViolation(name: string): string {
+  const subject = nameInSentence(name).replace(/^the /, 'The ')
+  return PLAIN_FAILURES.get(name) ?? `${subject} was violated`
+}
+
+/** A hang or an exception has a name like an invariant's, but its message says it all. */
+export function isCodeFailure(name: string | undefined): boolean {
+  return name === TERMINATION_INVARIANT || name === 'No Exceptions'
+}
+
 /** The name that a violation's message starts with; empty for most other messages. */
 export function invariantIn(message: string): string {
   return /^(?:InvariantViolation: )?([^:]*):/.exec(message)?.[1] ?? ''
@@ -60,12 +95,19 @@ export const LIVENESS_INVARIANTS = [
   'Bounded Bytes',
   'Bounded Work',
   'Every Request Is Answered',
-  'Comes to an End',
+  TERMINATION_INVARIANT,
 ]
 
-/** Goes by fields, which survive Vitest's copying of an error. */
-export function isSafetyViolation(error: unknown): boolean {
+/**
+ * Undefined for any other error, and for a history that the checker could not decide.
+ * Goes by fields, which survive Vitest's copying of an error.
+ */
+export function violatedInvariant(error: unknown): string | undefined {
   const { invariant, checked } = Object(error)
-  const isUndecided = checked?.found.verdict === 'unknown'
-  return Boolean(invariant) && !LIVENESS_INVARIANTS.includes(invariant) && !isUndecided
+  return checked?.found.verdict === 'unknown' ? undefined : invariant || undefined
+}
+
+export function isSafetyViolation(error: unknown): boolean {
+  const invariant = violatedInvariant(error)
+  return invariant !== undefined && !LIVENESS_INVARIANTS.includes(invariant)
 }

@@ -29,7 +29,7 @@ export function logTestEnd(
   logger: Logger,
   ms: number,
   error: unknown,
-  { invariant, evidence, history, diff, isSkipped }: EndFields = {},
+  { invariant, evidence, history, diff, line, others, isSkipped }: EndFields = {},
 ): void {
   const durationMs = Math.round(ms * 1000) / 1000
   if (error === null) {
@@ -42,14 +42,14 @@ export function logTestEnd(
     event: 'test-end',
     status: 'fail',
     durationMs,
-    error: { message, stack, invariant, history, diff },
+    error: { message, stack, invariant, history, diff, line, others },
     ...(evidence?.length && { evidence }),
   }
   logger.info(fields, `fails: ${message}`)
 }
 
 /** Vitest's serialized errors have the usual fields but aren't Error instances. */
-function toErrorFields(error: unknown): Pick<Error, 'message' | 'stack'> {
+export function toErrorFields(error: unknown): Pick<Error, 'message' | 'stack'> {
   const { message } = Object(error) as Partial<Error>
   return typeof message === 'string' ? (error as Error) : { message: inspect(error) }
 }

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { part as part3 } from '../../../part3/test/lab.ts'
 import { part as part7 } from '../../../part7/test/lab.ts'
 import { seeded } from '../../src/harness/index.ts'
 import { applyBug, findGalleryBug } from '../../src/parts/gallery-bugs.ts'
@@ -9,6 +10,7 @@ import { evidenceOf } from '../../src/simulator/evidence.ts'
 import { beginFault, endFault } from '../../src/simulator/faults/index.ts'
 import { ClientHistory } from '../../src/simulator/history.ts'
 import { assertLinearizable, Simulation } from '../../src/simulator/index.ts'
+import type { Part } from '../../src/simulator/part.ts'
 import { testLogger } from '../../src/testlog/logger.ts'
 import { findConflict } from '../../src/viz/page/narrative/conflict.ts'
 import { Timeline } from '../../src/viz/page/timeline.ts'
@@ -183,6 +185,112 @@ test('a server that traces no change is drawn like one that traces them all', as
   expect(traced.drawn).toEqual(expect.arrayContaining(['kept,lost 1', 'kept,winner 2']))
   expect(muted.drawn).toEqual(traced.drawn)
   expect([traced.isUntraced, muted.isUntraced]).toEqual([false, true])
+})
+
+/** Restarts server 0 with this volatile state, and runs until something fails. */
+async function explainRestart(part: Part, state: object, hasSnapshot: boolean) {
+  const lines: string[] = []
+  const simulation = new Simulation({
+    part,
+    size: 3,
+    seed: 1,
+    logger: (clock) => testLogger({ write: (line) => lines.push(line) }, 't', clock),
+  })
+  const consensus = () => Object(simulation.server(0)).consensus ?? simulation.server(0)
+  const submit = (count: number) => {
+    for (let n = 0; n < count; n += 1) simulation.submit(simulation.leader() ?? -1, 'x')
+    simulation.advance(100)
+  }
+  simulation.startAll()
+  simulation.advance(350)
+  submit(3)
+  if (hasSnapshot) simulation.machine(0).run(() => consensus().takeSnapshot())
+  submit(1)
+  simulation.crash(0)
+  simulation.reboot(0)
+  Object.assign(consensus(), state)
+  try {
+    simulation.run(0)
+    simulation.advance(400)
+    submit(1)
+  } catch (error) {
+    simulation.noteViolation(error)
+  }
+  const { timeline } = await pageOf(lines.join(''))
+  return findConflict(timeline).events.map(
+    ({ row, text }) => `${timeline.eventName(row)}: ${text}`,
+  )
+}
+
+const RESTARTED = 'start: Server 0 restarted with'
+const EMPTY = 'instead of 0. Its state machine was empty'
+const RESTORED = 'instead of 4. Its state machine had the entries up to 4'
+
+test.each<[object, boolean, unknown[]]>([
+  [{}, false, []],
+  [{}, true, []],
+  [{ lastApplied: 4 }, false, [`${RESTARTED} lastApplied 4 ${EMPTY}`]],
+  [{ commitIndex: 9 }, false, [`${RESTARTED} commitIndex 9 ${EMPTY}`]],
+  [
+    { commitIndex: 4, lastApplied: 4 },
+    false,
+    [
+      `${RESTARTED} commitIndex 4 and lastApplied 4 ${EMPTY}`,
+      expect.stringMatching(/^apply: .* entry 5 .* its first since a restart$/),
+    ],
+  ],
+  [
+    { lastApplied: -1 },
+    false,
+    [`${RESTARTED} lastApplied -1 ${EMPTY}`, expect.stringContaining('Server 0 threw')],
+  ],
+  [{ lastApplied: 5 }, true, [`${RESTARTED} lastApplied 5 ${RESTORED}`]],
+  [{ commitIndex: 0 }, true, [`${RESTARTED} commitIndex 0 ${RESTORED}`]],
+  [
+    { commitIndex: 5, lastApplied: 5 },
+    true,
+    [
+      `${RESTARTED} commitIndex 5 and lastApplied 5 ${RESTORED}`,
+      expect.stringContaining('applied entry 6'),
+    ],
+  ],
+])('a restart with %j is cited (snapshot: %s)', async (state, hasSnapshot, clues) => {
+  const part = (hasSnapshot ? part7 : part3) as Part
+  expect(await explainRestart(part, state, hasSnapshot)).toEqual(clues)
+})
+
+test('an older log cites the restart, and not an apply before the crash', async () => {
+  const state = { commitIndex: 1, lastApplied: 1 }
+  const log = logOf(
+    { event: 'test-start', servers: 1 },
+    { event: 'apply', server: 0, index: 1, state },
+    { event: 'fault', fault: { kind: 'crash', peer: 0 } },
+    { event: 'fault', fault: { kind: 'restart', peer: 0 } },
+    { event: 'start', server: 0, state: { ...state, commitIndex: 0 } },
+    {
+      event: 'check',
+      invariant: 'Monotonic Commit',
+      evidence: [{ kind: 'apply', server: 0, index: 1 }],
+    },
+  )
+  expect(await explain(log)).toEqual([
+    'Server 0 restarted with commitIndex 0 and lastApplied 1',
+  ])
+})
+
+test('a server’s first start is not called a restart', async () => {
+  const log = logOf(
+    { event: 'test-start', servers: 1 },
+    append(0, 1),
+    { event: 'start', server: 0, role: 'Follower', term: 1 },
+    { event: 'apply', server: 0, index: 1, state: { lastApplied: 1 } },
+    {
+      event: 'check',
+      invariant: 'Equal States',
+      evidence: [{ kind: 'apply', index: 1 }],
+    },
+  )
+  expect(await explain(log)).toEqual([expect.stringMatching(/as a follower in term 1$/)])
 })
 
 test('a candidate that is ignored for the sake of a leader is logged', () => {

@@ -122,6 +122,54 @@ test('snapshots, membership changes, transfers and retries are told', async () =
   ])
 })
 
+test('the latest snapshot is the one that covers the most', async () => {
+  const take = (server: number, lastApplied: number) => [
+    at(server, 'Follower', 1, 'apply', { state: { lastApplied } }),
+    at(server, 'Follower', 1, 'snapshot'),
+    at(server, 'Follower', 1, 'snapshot', { index: 2 }),
+  ]
+  expect(await tell(logOf(...take(0, 20), ...take(1, 27), ...take(2, 15)))).toEqual([
+    'Servers 0, 1 and 2 took snapshots, the latest up to entry 27',
+  ])
+})
+
+test.each([
+  ['Election Safety', 'Election Safety was violated'],
+  ['Snapshots Go On', 'The invariant “Snapshots Go On” was violated'],
+  ['Comes to an End', 'The code kept running, and had to be stopped'],
+  ['No Exceptions', 'The code threw an exception'],
+  ['Availability', 'The cluster stopped making progress'],
+])('a failure under the name %s is told in a sentence', async (invariant, text) => {
+  const error = { message: 'no', invariant }
+  const log = logOf(
+    { event: 'test-start' },
+    { event: 'test-end', status: 'fail', error },
+  )
+  expect(await tell(log)).toEqual([text])
+})
+
+test('each of a test’s failures is told at its own row', async () => {
+  const step = { event: 'test-step', step: { line: 7, status: 'fail' } }
+  const soft = { message: 'soft', line: 7 }
+  const check = { event: 'check', invariant: 'Log Matching' }
+  const failuresIn = async (lines: object[], error: object) => {
+    const end = { event: 'test-end', status: 'fail', error }
+    const { timeline } = await pageOf(logOf({ event: 'test-start' }, ...lines, end))
+    const told = storyOf(timeline).map(({ row, text }) => `${row} ${text}`)
+    return [`opens at ${timeline.openingRow}`, ...told]
+  }
+  expect(await failuresIn([step, step], { ...soft, others: [soft] })).toEqual([
+    'opens at 1',
+    '1 The check on line 7 failed 2 times, and the test went on',
+  ])
+  expect(await failuresIn([step, check], { message: 'hard', others: [soft] })).toEqual([
+    'opens at 2',
+    '1 The check on line 7 failed, and the test went on',
+    '2 Log Matching was violated',
+    '3 The test failed',
+  ])
+})
+
 test('a crashed server’s log has what it had synced, and no more', async () => {
   const { timeline } = await pageOf(
     realLog({ test: 'crash' }, (simulation) => {

@@ -18,7 +18,11 @@ export const snapshotSafety: Invariant = {
         const previousIndex = snapshotIndexes.get(id) ?? 0
         snapshotIndexes.set(id, lastIndex)
         if (lastIndex < previousIndex) {
-          return `server ${id}’s snapshot moved backward from entry ${previousIndex} to ${lastIndex}`
+          return {
+            message: `server ${id}’s snapshot moved backward from entry ${previousIndex} to ${lastIndex}`,
+            evidence: [{ kind: 'snapshot', server: id }],
+            isIncidental: true,
+          }
         }
         if (lastIndex > commitIndex) {
           return (

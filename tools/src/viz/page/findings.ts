@@ -1,5 +1,5 @@
 /** The results of the invariant checks: violations, warnings and coverage. */
-import { defineInvariant } from '../../testlog/invariants.ts'
+import { defineInvariant, isCodeFailure } from '../../testlog/invariants.ts'
 import type { Analysis, Evidence, Violation } from '../shared/analysis.ts'
 import type { TimelineHeader } from '../shared/page-format.ts'
 import { escapeControlChars, shorten } from '../shared/text.ts'
@@ -89,6 +89,7 @@ function renderFinding(
 }
 
 export function definitionLine(invariant: string): HTMLElement | null {
+  if (isCodeFailure(invariant)) return null
   const definition = defineInvariant(invariant, 'This invariant')
   return definition === null ? null : h('p', { class: 'definition' }, definition)
 }
@@ -139,7 +140,11 @@ export function coverage(
   return h(
     'dl',
     { class: 'coverage' },
-    ...renderGroup('Violated', 'violated', [...violatedNames]),
+    ...renderGroup(
+      'Violated',
+      'violated',
+      [...violatedNames].filter((name) => !isCodeFailure(name)),
+    ),
     ...renderGroup('Warning', 'suspect', [...warnedNames]),
     ...renderGroup(
       stopReason === null ? 'No violation found' : `Checked until ${stopReason}`,

@@ -1,4 +1,5 @@
 /** Tells a run as a short list of the moments that matter. It doesn't touch the DOM. */
+import { describeViolation } from '../../testlog/invariants.ts'
 import { rpcFamily } from '../../testlog/rpc.ts'
 import { FLAG } from '../shared/page-format.ts'
 import { milestonesOf } from './facts/milestones.ts'
@@ -62,7 +63,7 @@ function isDecision(timeline: Timeline, row: number): boolean {
 }
 
 function tell(timeline: Timeline): Moment[] {
-  const { outsiders, failure, analysis, evidence } = timeline.header
+  const { outsiders, evidence } = timeline.header
   const moments = new MomentList(timeline)
   // Older logs of a storage failure include a run that has nothing to do with it.
   if (evidence?.citations[0]?.kind !== 'file') {
@@ -79,8 +80,36 @@ function tell(timeline: Timeline): Moment[] {
         'started, but never saw itself become a member',
       )
   }
-  const invariant = failure?.invariant ?? analysis?.violations[0]?.invariant
-  const reason = invariant ? `${invariant} was violated` : 'The test failed'
-  if (invariant || failure) moments.add('failure', timeline.openingRow, reason)
+  addFailures(timeline, moments)
   return moments.finish()
+}
+
+function addFailures(timeline: Timeline, moments: MomentList): void {
+  const { header, openingRow } = timeline
+  const { failure, analysis } = header
+  const violations = analysis?.violations ?? []
+  // A violation that didn't fail the test. If the log reports one, the page opens there.
+  const [reported] = violations.filter(
+    ({ invariant }) => invariant === timeline.short.at(openingRow),
+  )
+  const violation = failure?.invariant ? undefined : (reported ?? violations[0])
+  if (violation) {
+    const row = reported ? openingRow : (violation.evidence.at(-1)?.row ?? openingRow)
+    moments.add('failure', row, describeViolation(violation.invariant))
+  }
+  if (!failure) return
+  for (const { invariant, line, row = openingRow } of [
+    failure,
+    ...(failure.others ?? []),
+  ]) {
+    if (invariant) moments.add('failure', row, describeViolation(invariant))
+    else if (line === undefined) moments.add('failure', row, 'The test failed')
+    else {
+      const describe = ({ length }: readonly number[]) =>
+        `The check on line ${line} failed${length > 1 ? ` ${length} times` : ''}, and the test went on`
+      moments
+        .group<number>(`soft ${line}`, 'failure', row, 'stretch', describe)
+        .push(row)
+    }
+  }
 }

@@ -1,4 +1,5 @@
 import { basename } from 'node:path'
+import { isCodeFailure, nameInSentence } from '../../testlog/invariants.ts'
 import type { Analysis } from '../shared/analysis.ts'
 import type { RunStatus, TimelineHeader } from '../shared/page-format.ts'
 import { escapeControlChars, shorten } from '../shared/text.ts'
@@ -51,7 +52,10 @@ function toTableRow(page: TimelinePage): object {
   return {
     status: verdict(status, analysis),
     tone: analysis.violations.length > 0 ? 'fail' : status,
-    violated: [...violated].join(', '),
+    violated: [...violated]
+      .filter((name) => !failure || !isCodeFailure(name))
+      .map(nameInSentence)
+      .join(', '),
     test: escapeControlChars(test),
     failure: failure && shorten(escapeControlChars(failure), MAX_FAILURE_LENGTH),
     href: `${basename(page.file)}${openAt === null ? '' : `#e=${openAt + 1}`}`,
@@ -68,8 +72,8 @@ export function summarizePages(
 ): string {
   const tests = pages.filter(({ status }) => status !== 'log')
   const logCount = pages.length - tests.length
-  const violatedCount = pages.filter(
-    ({ analysis }) => analysis?.violations.length,
+  const violatedCount = pages.filter(({ analysis }) =>
+    analysis?.violations.some(({ invariant }) => !isCodeFailure(invariant)),
   ).length
   const parts = tests.length > 0 ? [testCounts(tests)] : []
   if (logCount > 0)

@@ -3,7 +3,13 @@
 import { expect } from 'vitest'
 import { pageTest as test } from '../../browser/page-test.ts'
 import { logOf } from '../logs.ts'
-import { open, textOf, usePageFixture, writeTimelinePage } from './page-fixture.ts'
+import {
+  open,
+  selectedRow,
+  textOf,
+  usePageFixture,
+  writeTimelinePage,
+} from './page-fixture.ts'
 
 usePageFixture()
 
@@ -40,6 +46,11 @@ test.each<[string, object[], string[]]>([
     'an ignored violation',
     [CHECK, PASS],
     [`violated Violated: ${INVARIANT}`, 'muted No violation found: Election Safety'],
+  ],
+  [
+    'an infinite loop',
+    [{ ...fail('a loop'), error: { message: 'a loop', invariant: 'Comes to an End' } }],
+    [`muted Checked until the test failed: ${BOTH_INVARIANTS}`],
   ],
   [
     'another failure',
@@ -79,11 +90,19 @@ test.each([1400, 390])(
   },
 )
 
-test('the banner of a failed comparison says what differs, as text', async () => {
+test('the banner says what differs, as text, and links to other failures', async () => {
   const error = { message: 'expected { …(5) } to match', diff: 'got role: <b>Leader' }
-  const log = logOf(START, LEADER, { ...fail(error.message), error })
+  const step = { event: 'test-step', step: { line: 7, status: 'fail' } }
+  const others = [{ message: 'softly', line: 7 }]
+  const log = logOf(START, step, LEADER, {
+    ...fail(error.message),
+    error: { ...error, others },
+  })
   const page = await open(await writeTimelinePage('diff', log))
   expect(await textOf(page.locator('.banner .failure'))).toContain(error.diff)
+  expect(await textOf(page.locator('.banner .also'))).toContain('softly')
+  await page.getByRole('button', { name: 'Also failed on line 7' }).click()
+  expect(await selectedRow(page).getAttribute('data-event')).toBe('test-step')
 })
 
 test('an older log gets one banner, and no guess at the events', async () => {

@@ -229,7 +229,9 @@ export function resetsBefore(
     floorIndex(rows, lastEvent(timeline, row, EVENT.apply)) + 1,
   )
   return {
-    restart: since.some((at) => timeline.event[at] === EVENT.start && at !== rows[0]),
+    restart: since.includes(
+      lastCrash(timeline, timeline.lane[row] ?? 0, row)?.startRow ?? NONE,
+    ),
     snapshot: since.some((at) => installedAt(timeline, at) !== null),
   }
 }

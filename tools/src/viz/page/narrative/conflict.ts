@@ -5,7 +5,8 @@ import type {
   ExceptionCitation,
   OperationCitation,
 } from '../../../testlog/evidence.ts'
-import { citedOperation } from '../../shared/page-format.ts'
+import { TERMINATION_INVARIANT } from '../../../testlog/invariants.ts'
+import { citedOperation, type FaultyStart } from '../../shared/page-format.ts'
 import { citedRow } from '../facts/citations.ts'
 import { unansweredRequests } from '../facts/messages.ts'
 import { trigger } from '../facts/servers.ts'
@@ -15,6 +16,7 @@ import { type Clue, clue, logEnd, messageAt, msBetween, standing } from './clue.
 import { changeClues, electionClues, voteClue } from './election-clues.ts'
 import { entryClues, snapshotClue } from './entry-clues.ts'
 import { capitalize, listWords, serverNames } from './moments.ts'
+import { faultyStartBehind, faultyStartClue, restartInstead } from './restart-clues.ts'
 import { firstTimeoutClues, stallClues } from './stall-clues.ts'
 
 export interface Conflict {
@@ -39,10 +41,14 @@ export function citedRows(timeline: Timeline): number[] {
 }
 
 function resolve(timeline: Timeline): Conflict {
-  const { row: end = 0, citations = [] } = timeline.header.evidence ?? {}
+  const { row: end = timeline.rows - 1, citations = [] } = timeline.header.evidence ?? {}
   const byRow = new Map<number, Clue>()
   const notes: string[] = []
-  for (const found of citations.flatMap((each) => cluesFor(timeline, each, end))) {
+  const faulty = faultyStartBehind(timeline, citations, end)
+  for (const found of [
+    ...(faulty ? [faultyStartClue(timeline, faulty)] : []),
+    ...citations.flatMap((each) => cluesFor(timeline, each, end, faulty)),
+  ]) {
     if (typeof found === 'string') notes.push(`${capitalize(found)}.`)
     else if (!byRow.has(found.row)) byRow.set(found.row, found)
   }
@@ -58,6 +64,7 @@ function cluesFor(
   timeline: Timeline,
   citation: Citation,
   end: number,
+  faulty: FaultyStart | undefined,
 ): (Clue | string)[] {
   switch (citation.kind) {
     case 'change':
@@ -80,6 +87,8 @@ function cluesFor(
   }
   const row = citedRow(timeline, citation, end)
   if (row === undefined) return []
+  const restart = restartInstead(timeline, citation, row, end, faulty)
+  if (restart) return restart
   if (citation.kind === 'election')
     return electionClues(timeline, row, citation.leaseHolder)
   if (citation.kind === 'vote') return [voteClue(timeline, row)]
@@ -160,7 +169,8 @@ function exceptionClues(
   { server, handling, at }: ExceptionCitation,
   end: number,
 ): (Clue | string)[] {
-  const threw = `threw${at === undefined ? '' : ` in ${at}`}`
+  const isStopped = timeline.header.failure?.invariant === TERMINATION_INVARIANT
+  const threw = `${isStopped ? 'was stopped' : 'threw'}${at === undefined ? '' : ` in ${at}`}`
   if (server === undefined)
     return [`the code ${threw}, outside any server’s event, so the server is not known`]
   const lane = timeline.laneOfServer(server)

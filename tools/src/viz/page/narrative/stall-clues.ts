@@ -52,7 +52,7 @@ function timeoutClue(timeline: Timeline, rows: readonly number[]): Clue {
   const isNews =
     contact > (rows[rows.indexOf(row) - 1] ?? NONE) && !timeline.isLeader(row)
   const silence = isNews
-    ? `, ${msBetween(timeline, contact, row)} after server ${timeline.peer[contact]}’s last ${timeline.methodName(contact)}`
+    ? `, ${msBetween(timeline, contact, row)} after server ${timeline.peer[contact]}’s last ${timeline.methodName(contact)} arrived`
     : ''
   const count = rows.length > 1 ? ` ${times(timeline, rows)}, here` : ''
   return clue(timeline, row, `timed out${count} as ${standing(timeline, row)}${silence}`)

@@ -73,10 +73,12 @@ export function addMilestone(
       return `${name()} accepted ${entries}, but ${knowledge}`
     })
   } else if (milestone.kind === 'snapshot') {
-    group('taken', 'snapshot', milestone, (last, all) => {
+    group('taken', 'snapshot', milestone, (_, all) => {
       const lanes = all.map((each) => each.lane)
+      // A lagging server may be the last to take one, but of an older state.
+      const latest = all.reduce((index, { to }) => Math.max(index, to), 0)
       const what = all.length > 1 ? 'snapshots, the latest' : 'a snapshot'
-      return `${serverNames(timeline, lanes)} took ${what} up to entry ${last.to}`
+      return `${serverNames(timeline, lanes)} took ${what} up to entry ${latest}`
     })
   } else if (milestone.kind === 'operation') {
     const { operation } = milestone
