@@ -90,7 +90,7 @@ test.each([1400, 390])(
   },
 )
 
-test('the banner says what differs, as text, and links to other failures', async () => {
+test('the banner says what differs, as text, and lists other failures', async () => {
   const error = { message: 'expected { …(5) } to match', diff: 'got role: <b>Leader' }
   const step = { event: 'test-step', step: { line: 7, status: 'fail' } }
   const others = [{ message: 'softly', line: 7 }]
@@ -100,8 +100,10 @@ test('the banner says what differs, as text, and links to other failures', async
   })
   const page = await open(await writeTimelinePage('diff', log))
   expect(await textOf(page.locator('.banner .failure'))).toContain(error.diff)
-  expect(await textOf(page.locator('.banner .also'))).toContain('softly')
-  await page.getByRole('button', { name: 'Also failed on line 7' }).click()
+  expect(await textOf(page.locator('.banner .also'))).toBe(
+    'Also failed on line 7: softly',
+  )
+  await page.keyboard.press('X')
   expect(await selectedRow(page).getAttribute('data-event')).toBe('test-step')
 })
 
