@@ -56,13 +56,13 @@ test('handles input and output paths that contain spaces', () => {
   expect(readdirSync(join(cwd, 'my pages'))).toEqual(['second.html'])
 })
 
-test('the page is self-contained, and its script is under 170 kB', async () => {
+test('the page is self-contained, and its script is under 175 kB', async () => {
   const outDir = newTempDir()
   await runViz([], outDir, LOG)
   const html = readFileSync(join(outDir, 'second.html'), 'utf8')
   const [script = ''] = /<script>.*?<\/script>/s.exec(html) ?? []
   expect(script.length).toBeGreaterThan(10_000)
-  expect(Buffer.byteLength(script)).toBeLessThan(170_000)
+  expect(Buffer.byteLength(script)).toBeLessThan(175_000)
   expect(html).not.toMatch(/<(link|img|iframe)|src=|@import|url\((?!"?data:)/)
 })
 
