@@ -24,7 +24,7 @@ import {
 } from '../../src/exercise/plan.ts'
 import { patchBlock } from '../../src/exercise/solution-patcher.ts'
 import { typeErrorsIn } from '../../src/exercise/type-errors.ts'
-import { groupBy } from '../../src/viz/read/group-by.ts'
+import { groupBy } from '../../src/viz/shared/group-by.ts'
 import { newFolderPath, SLOW } from './copy.ts'
 
 const PARTS = partsWithExercise(ROOT)

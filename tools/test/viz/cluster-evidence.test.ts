@@ -1,6 +1,6 @@
 /** Which servers form a cluster, and whose a line is, when the logs say little. */
 import { expect, test } from 'vitest'
-import { groupBy } from '../../src/viz/read/group-by.ts'
+import { groupBy } from '../../src/viz/shared/group-by.ts'
 import { asHclog, asZap, etcd, hashicorp, type Line } from './cluster-logs.ts'
 import { analyzeLogs } from './saved-logs.ts'
 

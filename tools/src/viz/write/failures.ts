@@ -1,5 +1,5 @@
 import type { LoggedError } from '../../testlog/evidence.ts'
-import { groupBy } from '../read/group-by.ts'
+import { groupBy } from '../shared/group-by.ts'
 import type { RunFailure, StepRow } from '../shared/page-format.ts'
 
 /**

@@ -1,7 +1,7 @@
 /** Names servers and timelines, and assigns each server a column. */
 import { basename, dirname, resolve } from 'node:path'
+import { groupBy } from '../../shared/group-by.ts'
 import { DAY } from '../formats/timestamp.ts'
-import { groupBy } from '../group-by.ts'
 import { type LogOrigin, programOf, type Segment, serverIds, tracksOf } from './track.ts'
 
 const ROTATION_SUFFIX = new RegExp(

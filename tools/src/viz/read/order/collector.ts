@@ -1,11 +1,12 @@
 /** Collects the logs of all inputs, and repairs those that were saved out of order. */
+
+import { groupBy } from '../../shared/group-by.ts'
 import { createGroupLog, type ServerLog } from '../cluster/format-reader.ts'
 import { identifyByHost } from '../cluster/hosts.ts'
 import { LineParser } from '../cluster/line-parser.ts'
 import type { OrderMonitor } from '../cluster/order-monitor.ts'
 import type { MergedRecord, ParsedLine } from '../cluster/record-buffer.ts'
 import { drainLines, type LogOrigin, type Segment } from '../cluster/track.ts'
-import { groupBy } from '../group-by.ts'
 import { logStem } from '../unwrap/layer.ts'
 import { groupExcerpts } from './overlaps.ts'
 import { mergeExcerpts, type Restored, restoreOrder } from './restore.ts'

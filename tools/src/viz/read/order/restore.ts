@@ -3,9 +3,10 @@
  * Timestamps alone can't be trusted, since a clock may step back. Terms decide between
  * the two: they only grow, so the right order is the one that contradicts them least.
  */
+
+import { groupBy } from '../../shared/group-by.ts'
 import { compareTimes, MAX_JITTER_MS } from '../cluster/order-monitor.ts'
 import type { ParsedLine } from '../cluster/record-buffer.ts'
-import { groupBy } from '../group-by.ts'
 import { dropRepeats, type Entry, type Run, splitRuns } from './runs.ts'
 
 export interface Restored {

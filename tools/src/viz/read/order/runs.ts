@@ -1,7 +1,8 @@
 /** Cuts a log wherever its time steps back, and drops the lines that the parts share. */
+
+import { groupBy } from '../../shared/group-by.ts'
 import { compareTimes, isUnique } from '../cluster/order-monitor.ts'
 import type { ParsedLine } from '../cluster/record-buffer.ts'
-import { groupBy } from '../group-by.ts'
 
 export interface Entry {
   readonly line: ParsedLine
