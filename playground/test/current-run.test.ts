@@ -88,7 +88,9 @@ test('a variant that passes this run moves to one that it fails', async () => {
   for (const found of [null, run.playback.recording]) {
     const search = async () => ({ found, tried: 4 })
     await run.open(RECORDING, { ...variantForBug(BUG), search })
-    expect(await run.findViolation()).toBe(found ? null : 4)
+    expect(await run.findViolation()).toEqual(
+      found ? { foundIn: 'another run' } : { foundIn: null, tried: 4 },
+    )
     expect(run.playback.subject.violation !== null).toBe(found !== null)
   }
 })

@@ -76,6 +76,7 @@ testEachPart(
         : []),
       { do: 'ask', at: 600, what: 'put', key: 'x', value: '1' },
       { do: 'reconnect', at: 2_000, server: 1 },
+      { do: 'remove', at: 3_990, server: 2 },
     ] as const
     const playback = new Playback({ ...BASE_RECORDING, part, actions }, edited)
     for (let i = 0; i < 5; i += 1) await playback.step()
@@ -96,6 +97,7 @@ testEachPart(
     expect(modifiedRun?.requests).toEqual(simulation.requests)
     expect(modifiedRun?.leader).toBe(simulation.leader)
     expect(modifiedRun?.members).toEqual(simulation.members)
+    expect(modifiedRun?.waitingChanges).toEqual(simulation.waitingChanges)
   },
 )
 

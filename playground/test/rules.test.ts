@@ -254,6 +254,8 @@ testEachPart('every rule that fires highlights a line of code', async (part) => 
     expect(name, `${event.event}: ${event.msg}`).not.toBeNull()
     const anchor = anchorForRule(name ?? 'world')
     const markedLine = explain(event, part).excerpt?.markedLine ?? 0
+    // A server that is down runs no code.
+    if (event.unaccepted === 'crashed' || event.unaccepted === 'paused') continue
     if (anchor) expect(markedLine, `${name} in ${anchor.symbol}`).toBeGreaterThan(0)
   }
 })

@@ -42,6 +42,7 @@ export interface RunState {
   readonly requests: Asked[]
   readonly servers: readonly ServerState[]
   readonly members: readonly number[]
+  readonly waitingChanges: Run['waitingChanges']
   readonly isReliable: boolean
   readonly clientId: number | null
   readonly heldResponses: number | null

@@ -154,6 +154,7 @@ export class RemoteRun implements Run {
   isReliable = true
   now = 0
   members: readonly number[]
+  waitingChanges: Run['waitingChanges'] = []
   private servers: readonly ServerState[] = []
   private readonly worker: WorkerClient
   private lastCall: Promise<unknown>

@@ -126,6 +126,7 @@ function captureRunState(run: PlaygroundSimulation, sentEventCount: number): Run
     events: run.events.slice(sentEventCount),
     servers: run.ids.map((id) => captureServerState(run, id)),
     members: [...run.members],
+    waitingChanges: run.waitingChanges,
     violation: violation && {
       invariant: violation.invariant,
       // Strip the invariant's name, which InvariantViolation will prepend again.

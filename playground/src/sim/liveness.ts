@@ -28,7 +28,7 @@ export interface Candidacy {
  * Random timeouts make split votes unlikely, not impossible (§5.2). Each collision
  * between candidates therefore gives the cluster time for one more election.
  *
- * @param quietSince the time of the last action.
+ * @param quietSince the time of the last action or membership change.
  * @param candidacies oldest first.
  * @returns how long to postpone `assertLiveness`; 0 to check now.
  */

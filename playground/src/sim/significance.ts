@@ -11,8 +11,8 @@ export function isClientRpc({ from, to }: { from: number; to: number }): boolean
 }
 
 /** Whether an event is background noise, such as a heartbeat. */
-export function isRoutine({ event, rpc }: PlayEvent): boolean {
-  if (event === 'persist') return true
+export function isRoutine({ event, rpc, isFutile }: PlayEvent): boolean {
+  if (event === 'persist' || isFutile) return true
   if (rpc && isClientRpc(rpc)) return false
   if (!rpc || rpcFamily(rpc.method) !== 'append') return false
   if (event === 'drop') return rpc.kind === 'reply' || isHeartbeat(rpc)

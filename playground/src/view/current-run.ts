@@ -17,6 +17,11 @@ type Mode =
       readonly takenOverFrom?: Lecture
     }
 
+type ViolationSearch =
+  | { readonly foundIn: 'this run' | 'another run' }
+  /** `tried` counts the other runs. */
+  | { readonly foundIn: null; readonly tried: number }
+
 /**
  * What the playground is running, with no DOM. Each transition loads its code before it
  * changes anything, so a failed download leaves the run as it was. Call one at a time.
@@ -118,18 +123,18 @@ export class CurrentRun {
   /**
    * Looks for a violation by the variant, first in this run and then in the gallery's.
    *
-   * @returns null if it found one, or else how many other runs it tried.
+   * @returns where it found one. That run is now the current one.
    */
-  async findViolation(): Promise<number | null> {
+  async findViolation(): Promise<ViolationSearch> {
     const { playback, variant } = this
     await playback.runToViolation()
-    if (playback.modifiedRun?.violation) return null
+    if (playback.modifiedRun?.violation) return { foundIn: 'this run' }
     const { found, tried = 0 } = (await variant?.search?.()) ?? {}
     await playback.goTo(0)
-    if (!found) return tried
+    if (!found) return { foundIn: null, tried }
     await this.open(found, variant)
     await playback.runToViolation()
-    return null
+    return { foundIn: 'another run' }
   }
 
   /** Releases the worker that runs the user's code, if there is one. */

@@ -17,13 +17,22 @@ export class Headline {
     this.element.append(this.whyButton)
   }
 
-  render({ events, ids }: Run): void {
-    this.event = events.findLast(isNotable)
-    const waiting = `${ids.length} servers are waiting for a leader`
-    setText(this.text, this.event ? describeEvent(this.event) : waiting)
+  render(run: Run): void {
+    const { text, event } = headlineOf(run)
+    this.event = event
+    setText(this.text, text)
     // A fault is the user's own doing.
     this.whyButton?.toggleAttribute('hidden', (this.event?.event ?? 'fault') === 'fault')
   }
+}
+
+export function headlineOf({ events, members }: Run): {
+  readonly text: string
+  readonly event: PlayEvent | undefined
+} {
+  const event = events.findLast(isNotable)
+  const waiting = `${members.length} servers are waiting for a leader`
+  return { text: event ? describeEvent(event) : waiting, event }
 }
 
 /** What followers do in response would crowd out the election or commit itself. */
