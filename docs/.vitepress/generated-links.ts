@@ -29,8 +29,12 @@ export function addGeneratedLinks(state: State, pages: GeneratedPages): void {
   if (!/^[\w-]+\.md$/.test(file)) return
   const examples = blockExamples(state.src).filter(({ path }) => pages.has(path))
   const diff = chapterDiff(file)
+  let line = 1
   state.tokens = state.tokens.flatMap((token) => {
-    if (token.children) token.children = linkCodeSpans(state, token.children, pages)
+    // A table's cells have no lines of their own.
+    if (token.map) line = token.map[0] + 1
+    if (token.children)
+      token.children = linkCodeSpans(state, token.children, line, pages)
     if (diff && token.type === 'heading_close' && token.tag === 'h1') {
       const text = `See the code changes since part ${diff.from.slice('part'.length)}`
       return [token, linkParagraph(state, 'diff-link', diff.path, text)]
@@ -57,13 +61,19 @@ function timelineLabel({ seed, exitCode }: Example): string {
   return `Open the timeline of ${seed === null ? run : `seed ${seed}`}`
 }
 
-function linkCodeSpans(state: State, tokens: Token[], pages: GeneratedPages): Token[] {
+function linkCodeSpans(
+  state: State,
+  tokens: Token[],
+  line: number,
+  pages: GeneratedPages,
+): Token[] {
   let isInLink = false
   return tokens.flatMap((token) => {
     if (token.type.startsWith('link_')) isInLink = token.type === 'link_open'
-    const example = token.type === 'code_inline' && inlineExample(token.content)
+    const example =
+      token.type === 'code_inline' && inlineExample(token.content, state.src, line)
     if (!example || isInLink || !pages.has(example.path)) return [token]
-    const title = 'Open the timeline of this test, run on the unmodified code'
+    const title = 'Open the timeline of this test'
     const openTag = `<a ${linkAttributes(example.path)} title="${title}">`
     return [
       htmlToken(state, 'html_inline', openTag),

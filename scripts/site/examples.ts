@@ -23,6 +23,8 @@ export interface Example {
 const DOTEST_PATTERN =
   /^((?:RAFT_\w+=\w+ )*\.\/dotest\.sh (part\d+)(?: '([^']+)')?(?: [\w-]+)*)(?: \|.*)?$/
 const SEEDS_OPTION = / --seeds \d+/
+/** A chapter says how to undo every edit that it describes. */
+const UNDO_COMMAND = /git\s+restore/
 const INTERACTIVE_OPTION = / --(watch|inspect-brk|help)/
 
 /** The examples in `run` blocks, each with the edits that precede it. */
@@ -30,16 +32,37 @@ export function blockExamples(markdown: string): Example[] {
   return parseDocCommands(markdown).flatMap((step) => toExample(step) ?? [])
 }
 
-/** The example in a code span, which runs against the unmodified code. */
-export function inlineExample(command: string, line = 0): Example | null {
+/**
+ * The example in a code span, which must pass on the unmodified code. Null if the text may
+ * mean another run: the result of a search, or of an edit that it describes in prose. Only
+ * a `run` block can say what happens then.
+ */
+export function inlineExample(
+  command: string,
+  markdown: string,
+  line: number,
+): Example | null {
+  if (SEEDS_OPTION.test(command) || UNDO_COMMAND.test(passageAt(markdown, line)))
+    return null
   return toExample({ command, line, changes: [], output: [], exitCode: 0 })
+}
+
+/** The paragraph that a line is in, or the whole list item. */
+function passageAt(markdown: string, line: number): string {
+  let lastLine = 0
+  const passages = markdown.split(/(?<=\n\r?\n)(?=\S)|(?<=\n)(?=\d+\. |- )/)
+  for (const passage of passages) {
+    lastLine += passage.split('\n').length - 1
+    if (line <= lastLine) return passage
+  }
+  return passages.at(-1) ?? ''
 }
 
 export function allExamples(markdown: string): Example[] {
   const spans = markdown.matchAll(/`((?:RAFT_\w+=\w+\s+)*\.\/dotest\.sh[^`]*)`/g)
   const inline = [...spans].flatMap(({ 1: code = '', index }) => {
     const line = markdown.slice(0, index).split('\n').length
-    return inlineExample(code.replace(/\s*\n\s*/g, ' '), line) ?? []
+    return inlineExample(code.replace(/\s*\n\s*/g, ' '), markdown, line) ?? []
   })
   return [...blockExamples(markdown), ...inline]
 }
