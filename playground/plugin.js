@@ -2,10 +2,10 @@
  * Node loads the configs that import this file directly, so it can't be TypeScript. The
  * real plugin is loaded lazily, because every test run reads a config and few need it.
  */
-export function mistakes() {
+export function mistakes(readSource) {
   let loaded
   const load = () => {
-    loaded ??= loadPlugin()
+    loaded ??= loadPlugin(readSource)
     return loaded
   }
   return {
@@ -26,8 +26,8 @@ export function mistakes() {
   }
 }
 
-async function loadPlugin() {
+async function loadPlugin(readSource) {
   const { tsImport } = await import('tsx/esm/api')
   const { galleryPlugin } = await tsImport('./gallery-plugin.ts', import.meta.url)
-  return galleryPlugin()
+  return galleryPlugin(readSource)
 }
