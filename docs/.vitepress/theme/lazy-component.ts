@@ -1,4 +1,5 @@
 import { defineComponent, h, onBeforeUnmount, onMounted, ref } from 'vue'
+import { keepPlace } from './history.ts'
 
 /** Renders into an element, and returns a function that unmounts it. */
 type Mount = (root: HTMLElement) => Promise<() => void>
@@ -22,6 +23,7 @@ export function lazyComponent(
         if (!root.value || isUnmounted) return
         unmount = await mount(root.value)
         if (isUnmounted) unmount()
+        else keepPlace()
       }
       onMounted(() =>
         start().catch((error) => {
