@@ -1,7 +1,5 @@
 /** Renders a file with the diffs' highlighter, which is far faster than VitePress's own. */
 import { highlightLines } from '../../tools/src/diff/highlight.ts'
-import { headingAnchor } from '../../tools/src/markdown/anchor.ts'
-import { parseHeadings } from '../../tools/src/markdown/read.ts'
 
 /**
  * The Markdown for a whole file, with line numbers and an anchor on each line. The HTML
@@ -9,10 +7,6 @@ import { parseHeadings } from '../../tools/src/markdown/read.ts'
  */
 export function renderListing(code: string, language: string): string {
   const contents = highlightLines(language, code.trimEnd())
-  // Links to a Markdown file name its headings.
-  for (const { text, line } of language === 'md' ? parseHeadings(code) : []) {
-    contents[line - 1] = `<span id="${headingAnchor(text)}">${contents[line - 1]}</span>`
-  }
   const lines = contents.map(
     (html, i) => `<span class="line" id="L${i + 1}">${html || '<wbr>'}</span>`,
   )

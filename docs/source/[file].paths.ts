@@ -3,7 +3,7 @@ import { renderSourcePage, sourcePages } from '../.vitepress/source-pages.ts'
 export default {
   paths: () =>
     sourcePages().map((page) => ({
-      params: { file: page.slug, path: page.file },
+      params: { file: page.slug },
       content: renderSourcePage(page),
     })),
 }

@@ -1,11 +1,15 @@
 /** Links to the repository's files and folders map to pages on the site. */
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import {
+  asLinkInDocs,
   renderSourcePage,
   searchSections,
   sourcePageFor,
   sourcePages,
 } from '../../../docs/.vitepress/source-pages.ts'
+import { ROOT } from '../../src/cli/root.ts'
 import { headingAnchor } from '../../src/markdown/anchor.ts'
 
 test('a folder’s page is its README, or a file listing', () => {
@@ -27,6 +31,25 @@ test('a listing links to files that have a page, and names the rest', () => {
   }
   const gallery = renderSourcePage({ file: 'tools/gallery', slug: 'tools-gallery' })
   expect(gallery).toMatch(/^- `[\w.-]+`$/m)
+})
+
+const hasGit = existsSync(join(ROOT, '.git'))
+
+test.runIf(hasGit)('a listing leaves out what git doesn’t track', () => {
+  const list = renderSourcePage({ file: 'playground', slug: 'playground' })
+  expect(list.match(/`(src|node_modules)\/`/g)).toEqual(['`src/`'])
+})
+
+test.each([
+  ['README.md', 'docs/part1.md#what-to-try', 'part1.md#what-to-try'],
+  ['README.md', 'docs/public/ring.svg', 'public/ring.svg'],
+  ['README.md', 'docs/.vitepress/sidebar.ts', '../docs/.vitepress/sidebar.ts'],
+  ['README.md', '#start-here', '#start-here'],
+  ['README.md', 'https://example.org/a.md', 'https://example.org/a.md'],
+  ['part2/README.md', 'src/raft.ts#L3', '../part2/src/raft.ts#L3'],
+  ['deploy/README.md', '../docs/running.md', 'running.md'],
+])('in %s, a link to %s leads to %s', (file, href, link) => {
+  expect(asLinkInDocs(file, href)).toBe(link)
 })
 
 test('search skips a definition that is unchanged from the previous part', () => {
