@@ -7,20 +7,18 @@ import { renderFence } from './fences.ts'
 import { linkGalleryRuns, listGalleryBugs } from './gallery-list.ts'
 import { addGeneratedLinks, type State } from './generated-links.ts'
 import { GeneratedPages } from './generated-pages.ts'
-import {
-  addImageSizes,
-  makeImagesFocusable,
-  serveImagesFromRoot,
-  type Token,
-} from './images.ts'
+import { addImageSizes, makeImagesFocusable, serveImagesFromRoot } from './images.ts'
 import { alsoListenOnIpv4 } from './ipv4.ts'
 import { appendFontLicenses, LICENSES_FILE, workerLicenses } from './licenses.ts'
+import { liveSourcePages } from './live-source-pages.ts'
+import { OriginalParts } from './original-parts.ts'
+import { previews } from './previews.ts'
 import { findRepository, showCloneCommands } from './repository.ts'
 import { anchorGlossaryEntries, miniSearch } from './search.ts'
 import { sharedFiles } from './shared-files.ts'
 import { CHAPTERS, GUIDES } from './sidebar.ts'
 import { onlySiteFiles } from './site-files.ts'
-import { sourcePageFor } from './source-pages.ts'
+import { linkToSource, rebaseLinks } from './source-links.ts'
 import { keepInlineCodeWhole } from './whole-words.ts'
 import { withoutNode } from './without-node.ts'
 
@@ -30,6 +28,7 @@ const TITLE = 'Raft in TypeScript'
 const BASE = `/${process.env.DOCS_BASE ?? ''}/`.replace(/\/+/g, '/')
 
 const generatedPages = new GeneratedPages()
+const originalParts = new OriginalParts()
 const licenses = workerLicenses()
 const repository = findRepository(ROOT, process.env)
 
@@ -57,6 +56,7 @@ export default defineConfig({
       listGalleryBugs(md)
       keepInlineCodeWhole(md)
       if (repository) showCloneCommands(md, repository)
+      md.core.ruler.push('rebased-links', rebaseLinks)
       md.core.ruler.push('source-links', linkToSource)
       md.core.ruler.push('gallery-runs', linkGalleryRuns)
       md.core.ruler.push('image-sizes', addImageSizes)
@@ -93,8 +93,11 @@ export default defineConfig({
       guardThemeScript(),
       withoutNode(),
       sharedFiles(),
-      mistakes(),
+      originalParts.plugin(),
+      mistakes(originalParts.read),
       generatedPages.plugin(),
+      previews(),
+      liveSourcePages(),
       alsoListenOnIpv4(),
       licenses.inPage,
     ],
@@ -118,14 +121,3 @@ export default defineConfig({
     },
   },
 })
-
-/** Rewrites links to repository files and directories to point at their source pages. */
-function linkToSource({ tokens }: { tokens: Token[] }): void {
-  for (const token of tokens.flatMap(({ children }) => children ?? [])) {
-    if (token.type !== 'link_open') continue
-    const href = token.attrGet('href') ?? ''
-    const page = sourcePageFor(href)
-    const anchor = /#L\d+|#.+/.exec(href)?.[0] ?? ''
-    if (page) token.attrSet('href', `/source/${page.slug}${anchor}`)
-  }
-}

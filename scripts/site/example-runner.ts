@@ -5,7 +5,9 @@
  */
 import { existsSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { ROOT } from '../../tools/src/cli/root.ts'
 import { OUTSIDE_TESTS } from '../../tools/src/dotest/failure.ts'
+import { guardPlugin } from '../../tools/src/dotest/guard-plugin.ts'
 import { parseDotestOptions } from '../../tools/src/dotest/options.ts'
 import { selectTests } from '../../tools/src/dotest/select.ts'
 import {
@@ -24,10 +26,25 @@ const REAL_TIME_ATTEMPTS = 3
 /** A command with a pattern and no options. */
 const PLAIN_COMMAND = /^\.\/dotest\.sh \w+ '[^']+'$/
 
+const GUARD_SETUP_FILE = join(ROOT, 'tools/src/dotest/setup.ts')
+
 interface TestResults {
   readonly failures: readonly TestFailure[]
   /** The test log; empty if no test started a cluster. */
   readonly log: string
+  /** Set for storage tests, which have no timeline and so aren't run. */
+  readonly isSkipped?: true
+}
+
+export class NoTestError extends Error {}
+
+/** Examples must run as they do for a reader, whatever started this process. */
+export function useReadersEnvironment(): void {
+  for (const name of Object.keys(process.env)) {
+    if (/^(RAFT_|VITEST|(NODE_ENV|TEST|FORCE_COLOR)$)/.test(name))
+      delete process.env[name]
+  }
+  process.env.NO_COLOR = '1'
 }
 
 /** Runs one part's examples, one at a time: tests read settings from the environment. */
@@ -36,28 +53,33 @@ export class ExampleRunner {
   private readonly part: string
   /** The examples that need to run, each with its test files. */
   private readonly examples: ReadonlyMap<Example, readonly string[]>
+  private readonly isGuarded: boolean
   private tests: PartTests | null = null
   /** The test names; null if the test files have changed since they were collected. */
   private testNames: string[] | null = null
   private batchResults: TestResults | null = null
 
+  /** @param isGuarded stops infinite loops, which a reader's code may have. */
   static async create(
     scratch: ScratchRepo,
     part: string,
     examples: readonly Example[],
+    isGuarded = false,
   ): Promise<ExampleRunner> {
     const files = await findTestFiles(examples, join(scratch.folder, part))
-    return new ExampleRunner(scratch, part, files)
+    return new ExampleRunner(scratch, part, files, isGuarded)
   }
 
   private constructor(
     scratch: ScratchRepo,
     part: string,
     examples: ReadonlyMap<Example, readonly string[]>,
+    isGuarded: boolean,
   ) {
     this.scratch = scratch
     this.part = part
     this.examples = examples
+    this.isGuarded = isGuarded
   }
 
   /**
@@ -105,6 +127,16 @@ export class ExampleRunner {
     }
   }
 
+  /**
+   * Runs an example once, without making its edits or checking its outcome.
+   *
+   * @throws LoadError or NoTestError
+   */
+  async runAsIs(example: Example): Promise<TestResults> {
+    if (!this.examples.has(example)) return { failures: [], log: '', isSkipped: true }
+    return await this.runExample(example)
+  }
+
   async close(): Promise<void> {
     await this.tests?.close()
   }
@@ -114,12 +146,13 @@ export class ExampleRunner {
     const { pattern, seed, seeds, network, variables } = parseCommand(example)
     Object.assign(process.env, variables, { RAFT_NETWORK: network })
     const names = await this.matchingTests(example)
-    if (names.length === 0) throw new Error(`${example.command} matches no test`)
+    if (names.length === 0) throw new NoTestError(`${example.command} matches no test`)
     if (isPlain(example)) return await this.runInBatch(names)
     if (seeds === null && pattern !== '') return await this.runLogged(names, seed)
     const seedEnv = seeds === null ? { RAFT_SEED: seed } : { RAFT_SEEDS: seeds }
     Object.assign(process.env, { RAFT_SEED: '', RAFT_LOG: '' }, seedEnv)
     const failures = await (await this.openTests()).run(names, {})
+    if (failures.length === 0 && pattern !== '') return await this.runLogged(names, seed)
     const seededFailure = failures.find((failure) => failure.seed !== null)
     if (!seededFailure?.seed) return { failures, log: '' }
     return {
@@ -169,11 +202,16 @@ export class ExampleRunner {
     const config = preparePart(this.scratch.folder, this.part)
     // Entries for a temporary copy would only fill up the checkout's cache.
     const fsModuleCachePath = join(this.scratch.folder, 'module-cache')
-    this.tests = await PartTests.openWithConfig({
-      ...config,
-      include: [...new Set([...this.examples.values()].flat())],
-      experimental: { ...config.experimental, fsModuleCachePath },
-    })
+    const plugins = this.isGuarded ? [guardPlugin(config.root, this.part)] : []
+    this.tests = await PartTests.openWithConfig(
+      {
+        ...config,
+        include: [...new Set([...this.examples.values()].flat())],
+        experimental: { ...config.experimental, fsModuleCachePath },
+        setupFiles: this.isGuarded ? [GUARD_SETUP_FILE] : [],
+      },
+      plugins,
+    )
     return this.tests
   }
 

@@ -7,31 +7,17 @@ import { execa } from 'execa'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { launchBrowser } from '../../src/browser/launch.ts'
 import { ROOT } from '../../src/cli/root.ts'
-import { freePorts } from '../../src/processes/ports.ts'
 import { pageTest } from '../browser/page-test.ts'
 import { ScratchRepo } from '../docs/scratch.ts'
+import { startDevServer } from './dev-server.ts'
 
 const TIMEOUT_MS = 180_000
 vi.setConfig({ testTimeout: TIMEOUT_MS })
 
-async function startDevServer(): Promise<string> {
-  const [port] = await freePorts(1, [])
-  const vitepress = 'docs/node_modules/vitepress/bin/vitepress.js'
-  const args = [vitepress, 'dev', 'docs', '--port', `${port}`, '--strictPort']
-  const server = execa(process.execPath, args, { cwd: ROOT, reject: false })
-  onTestFinished(async () => {
-    server.kill('SIGKILL')
-    await server
-  })
-  const address = `http://127.0.0.1:${port}`
-  await vi.waitFor(() => fetch(address), { timeout: TIMEOUT_MS, interval: 200 })
-  return address
-}
-
 pageTest(
   'the dev server serves the playground, and no file that it can do without',
   async () => {
-    const address = await startDevServer()
+    const address = await startDevServer(ROOT)
     const browser = await launchBrowser()
     onTestFinished(() => browser.close())
     const page = await browser.newPage()
