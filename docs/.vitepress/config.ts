@@ -111,7 +111,7 @@ export default defineConfig({
     build: {
       license: { fileName: LICENSES_FILE },
       // The largest chunk is the search index, which loads on demand.
-      chunkSizeWarningLimit: 2500,
+      chunkSizeWarningLimit: 2700,
       rollupOptions: {
         // Ignore warnings about annotation comments in dependencies.
         onwarn: (warning, warn) => {

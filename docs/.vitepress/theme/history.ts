@@ -27,6 +27,7 @@ export function restorePlaces(): void {
   onMounted(() => {
     followRouter(router)
     followWindow()
+    holdUntilScrolled()
     void arrive(true)
   })
 }
@@ -87,8 +88,19 @@ function followWindow(): void {
     if (!history.state?.entry) enter()
     keepPlace()
   })
+}
+
+function holdUntilScrolled(): void {
+  const release = () => {
+    held = null
+  }
+  for (const type of ['wheel', 'touchmove', 'pointerdown'])
+    window.addEventListener(type, release, { passive: true })
+  // A late font reflows the text, which scrolls the page too.
+  document.fonts.addEventListener('loadingdone', keepPlace)
   window.addEventListener('scroll', () => {
-    if (heldY !== null && heldY !== window.scrollY) held = null
+    if (heldY !== null && heldY !== window.scrollY && document.fonts.status === 'loaded')
+      release()
   })
 }
 
