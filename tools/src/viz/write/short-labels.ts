@@ -42,7 +42,7 @@ const FORMATTERS: Readonly<Record<KnownEvent, LabelFormatter>> = {
     if (servers === undefined || seed === undefined) return null
     return scripted ? 'plays the peers' : pluralize(servers, 'server')
   },
-  'test-end': ({ status }) => (status ? RESULT_LABELS[status] : null),
+  'test-end': ({ status = 'log' }) => (status === 'log' ? null : RESULT_LABELS[status]),
   'test-step': () => null,
   start: () => 'starts as follower',
   role: ({ role, term }) => {
