@@ -3,14 +3,10 @@
  * user's requests, and reports changes.
  */
 import { randomBytes } from 'node:crypto'
-import { cpSync, mkdirSync } from 'node:fs'
-import { basename, join } from 'node:path'
+import { mkdirSync } from 'node:fs'
 import { isDeepStrictEqual } from 'node:util'
 import { type RoundResult, runRound } from '../chaos/round.ts'
-import { writeFileAtomic } from '../cli/atomic-write.ts'
 import { UsageError } from '../cli/exit.ts'
-import { checkLinearizability } from '../histories/check.ts'
-import { historyFromRows } from '../histories/rows.ts'
 import { Cluster } from '../processes/cluster.ts'
 import type { PortOptions } from '../processes/port-options.ts'
 import type { ServerProgram } from '../processes/program.ts'
@@ -26,8 +22,6 @@ import { RotatingLog } from '../processes/rotating-log.ts'
 import type { ServerStatus } from '../processes/server-state.ts'
 import { ClientHistory, FIRST_CLIENT_ID } from '../simulator/history.ts'
 import { randomStreams } from '../simulator/random.ts'
-import { HistoryPages } from '../viz/history-pages.ts'
-import { writeTimelines } from '../viz/index.ts'
 import { LogWindow } from '../viz/log-window.ts'
 import { latestMembership, type MembershipView, membershipState } from './membership.ts'
 import { Meter } from './meter.ts'
@@ -38,6 +32,7 @@ import type {
   SavedRun,
   ServerView,
 } from './page-data.ts'
+import { saveOutput, saveRound, saveRun } from './saved-files.ts'
 
 /** An event for the terminal, printed as text or as JSON. */
 export type ClusterNotice = { readonly event: string } & Readonly<
@@ -49,7 +44,7 @@ export interface MonitorOptions {
   readonly servers: number
   /** Holds the servers' data and output. */
   readonly folder: string
-  /** Holds saved runs and failed chaos rounds. Other clusters may share it. */
+  /** Holds saved runs, failed chaos rounds and the output of servers that died. */
   readonly saveDir: string
   readonly seed: number
   readonly ports?: PortOptions
@@ -68,9 +63,6 @@ const ROUND_MS = 20_000
 const THINK_TIME_MS = 150
 const CHAOS_CLIENTS = 3
 const MAX_ROUNDS = 20
-/** Limits for checking the console's history when a run is saved. */
-const CHECK_TIMEOUT_MS = 20_000
-const MAX_STEPS = 4_000_000
 
 export class ClusterMonitor {
   readonly cluster: Cluster
@@ -121,7 +113,7 @@ export class ClusterMonitor {
           event: 'death',
           server,
           ...exit,
-          log: keepOutput(outputFile, options),
+          log: saveOutput(options.saveDir, outputFile),
         }),
       onBug: (bug) => onNotice({ event: 'exception', ...bug }),
     })
@@ -219,21 +211,13 @@ export class ClusterMonitor {
     })
   }
 
-  /**
-   * Saves the test log, timeline, history and history diagram in a new directory.
-   *
-   * @throws UsageError if there is nothing to save.
-   */
+  /** @throws UsageError if there is nothing to save. */
   async save(): Promise<SavedRun> {
     if (this.window.total === 0) throw new UsageError('there are no events yet')
-    const outDir = createSaveDir(this.options.saveDir)
-    const file = join(outDir, 'test-log.ndjson')
-    await writeFileAtomic(file, this.savedLog())
-    const { pages } = await writeTimelines({ inputs: [file], outDir })
-    const history = await this.saveHistory(outDir)
-    this.options.onNotice({ event: 'saved', folder: outDir })
-    const timeline = basename(pages[0]?.file ?? '')
-    return { folder: basename(outDir), path: outDir, timeline, history }
+    const { cluster, log, history, options } = this
+    const saved = await saveRun(options.saveDir, { cluster, log, rows: history.rows })
+    options.onNotice({ event: 'saved', folder: saved.path })
+    return saved
   }
 
   async close(): Promise<void> {
@@ -282,9 +266,10 @@ export class ClusterMonitor {
   private async pollStatuses(): Promise<void> {
     const poll = async (id: number) => {
       const status = await this.cluster.status(id)
-      if (!status) return this.responds.delete(id)
-      this.responds.add(id)
-      return this.lastReports.set(id, status)
+      if (status) {
+        this.responds.add(id)
+        this.lastReports.set(id, status)
+      } else this.responds.delete(id)
     }
     await Promise.all(this.cluster.allIds.map(poll))
     const membership = latestMembership(this.reports().flat())
@@ -325,14 +310,8 @@ export class ClusterMonitor {
     }
   }
 
-  private async recordRound({
-    number,
-    found,
-    counts,
-    faults,
-    problem,
-    ...rest
-  }: RoundResult) {
+  private async recordRound(round: RoundResult): Promise<void> {
+    const { number, found, counts, faults, problem } = round
     const verdict = problem ?? found.verdict
     this.rounds.push({ number, verdict, counts, faults: faults.length })
     if (this.rounds.length > MAX_ROUNDS) this.rounds.shift()
@@ -341,34 +320,8 @@ export class ClusterMonitor {
     if (problem === null && found.verdict !== 'not linearizable') return
     this.foundViolation = true
     const name = `${this.chaosPrefix}round-${number}`
-    const { saveDir } = this.options
-    await writeFileAtomic(join(saveDir, `${name}.ndjson`), toNdjson(rest.rows))
-    const checked = { history: rest.history, model: 'kv', found } as const
-    const diagram = await new HistoryPages(saveDir).draw(name, checked)
-    this.options.onNotice({ event: 'picture', round: number, picture: diagram })
-  }
-
-  /** The log so far, with an end of its own, since the cluster's log goes on. */
-  private async *savedLog(): AsyncGenerator<string, void> {
-    const decoder = new TextDecoder()
-    for await (const chunk of this.log.bytes())
-      yield decoder.decode(chunk, { stream: true })
-    const end = { event: 'test-end', msg: 'the run was saved', status: 'log' } as const
-    yield `${this.cluster.formatLine(end)}\n`
-  }
-
-  private async saveHistory(outDir: string): Promise<string | null> {
-    const { rows } = this.history
-    if (rows.length === 0) return null
-    await writeFileAtomic(join(outDir, 'history.ndjson'), toNdjson(rows))
-    const history = historyFromRows(rows)
-    const limits = {
-      deadline: performance.now() + CHECK_TIMEOUT_MS,
-      maxSteps: MAX_STEPS,
-    }
-    const found = checkLinearizability(history, { model: 'kv', split: true, limits })
-    const checked = { history, model: 'kv', found } as const
-    return basename(await new HistoryPages(outDir).draw('console', checked))
+    const picture = await saveRound(this.options.saveDir, name, round)
+    this.options.onNotice({ event: 'picture', round: number, picture })
   }
 }
 
@@ -380,30 +333,4 @@ function describeResult({ result, reason }: OperationReport): string {
   if (kind === 'found') return `${JSON.stringify(value)}, version ${version}`
   if (kind !== 'changed') return kind
   return `version ${version}, previous value: ${previous === null ? 'none' : JSON.stringify(previous)}`
-}
-
-/** Takes the first name that no other run has, even one that is saving right now. */
-function createSaveDir(parent: string): string {
-  mkdirSync(parent, { recursive: true })
-  for (let number = 1; ; number += 1) {
-    const folder = join(parent, `saved-${number}`)
-    // This returns nothing if the directory exists.
-    if (mkdirSync(folder, { recursive: true })) return folder
-  }
-}
-
-/** @returns a path at which a server's output will outlast the cluster's directory. */
-function keepOutput(file: string, { folder, saveDir }: MonitorOptions): string {
-  if (folder === saveDir) return file
-  const copy = join(saveDir, `${basename(folder)}-${basename(file)}`)
-  try {
-    cpSync(file, copy)
-    return copy
-  } catch {
-    return file
-  }
-}
-
-function toNdjson(rows: readonly object[]): string[] {
-  return rows.map((row) => `${JSON.stringify(row)}\n`)
 }
