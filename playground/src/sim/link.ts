@@ -1,4 +1,5 @@
 import { canModelCheck } from 'tools/model-check/presets'
+import { FIRST_CLIENT_ID } from 'tools/testlog/rpc'
 import {
   type Action,
   actionFields,
@@ -10,7 +11,6 @@ import {
   recordingSchema,
 } from './action.ts'
 import { PART_NUMBERS } from './part.ts'
-import { FIRST_CLIENT_ID } from './significance.ts'
 import { decodeTrace } from './trace-codec.ts'
 
 /** What a link opens: a built-in scene or a recorded run. */

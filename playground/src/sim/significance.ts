@@ -1,9 +1,6 @@
 /** Ranks events by significance. */
-import { isHeartbeat, rpcFamily } from 'tools/testlog/rpc'
+import { FIRST_CLIENT_ID, isHeartbeat, rpcFamily } from 'tools/testlog/rpc'
 import type { PlayEvent } from './simulation.ts'
-
-/** The simulator assigns client IDs starting here. */
-export const FIRST_CLIENT_ID = 100
 
 /** Whether an RPC is a client's request or the reply to one. */
 export function isClientRpc({ from, to }: { from: number; to: number }): boolean {

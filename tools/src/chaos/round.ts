@@ -13,13 +13,10 @@ import {
   type PartClients,
   RecordedClient,
 } from '../processes/recorded-client.ts'
-import {
-  ClientHistory,
-  FIRST_CLIENT_ID,
-  historyOfClients,
-} from '../simulator/history.ts'
+import { ClientHistory, historyOfClients } from '../simulator/history.ts'
 import type { Random } from '../simulator/random.ts'
 import type { Outcome } from '../testlog/event.ts'
+import { FIRST_CLIENT_ID } from '../testlog/rpc.ts'
 import { type Divergence, findDivergence } from './divergence.ts'
 import { generateFaultSchedule, injectFault, type ScheduledFault } from './faults.ts'
 

@@ -3,9 +3,6 @@ import type { History } from '../histories/history.ts'
 import { type HistoryRow, rowToEvent } from '../histories/rows.ts'
 import type { AppliedEntry } from './view.ts'
 
-/** Clients and servers share one ID space. This is above any realistic server ID. */
-export const FIRST_CLIENT_ID = 100
-
 /** The fields of a history row that describe a client's request or its response. */
 export type RequestFields = Pick<HistoryRow, 'f' | 'key' | 'value' | 'if' | 'stale'>
 export type ResponseFields = Pick<
