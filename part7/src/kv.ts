@@ -195,7 +195,7 @@ export function holds(condition: Condition, version: number | null): boolean {
 /** A read-only operation, which is always safe to retry. */
 export type Read = Extract<Operation, { op: 'get' | 'list' }>
 
-export function isRead(operation: Operation): operation is Read {
+export function isRead(operation: { readonly op: string }): operation is Read {
   return operation.op === 'get' || operation.op === 'list'
 }
 
