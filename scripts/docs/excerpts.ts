@@ -59,7 +59,7 @@ interface Excerpt {
   readonly lines: readonly string[]
 }
 
-const CAPTIONED_MARKER = /^(?:excerpt|change):/
+const CAPTIONED_MARKER = /^(?:excerpt|change|add|fix):/
 const CAPTION_PATTERN = /^ *<sub>(\[.*\]\(.*#L\d+.*\)|Edit .*)<\/sub>$/
 
 /**
@@ -107,7 +107,7 @@ export function fillExcerpts(
 
 /** The comments allowed in a chapter. Anything else is probably a typo. */
 const MARKER_PATTERN =
-  /^(?:excerpt: \S.*|run(?: exit \d+)?(?:, open at [\d.]+)?|not run: .+|(?:change|file): \S+|clone|bugs|@content)$/
+  /^(?:excerpt: \S.*|run(?: exit \d+)?(?:, open at [\d.]+)?|not run: .+|(?:change|add|fix|file): \S+|clone|bugs|@content)$/
 
 /** Catches problems that would otherwise go unnoticed, like a marker with no block. */
 function findMarkerProblems(text: string): string[] {
@@ -154,8 +154,9 @@ function contentsOf(
     return { code: lines, caption }
   }
   const file = markerAddress(marker)
-  // An exercise exists only in the reader's clone.
-  if (file.startsWith('exercises/')) return { code: diff, caption: `Edit ${file}` }
+  // An exercise exists only in the reader's clone, and so do the lines that a fix edits.
+  if (file.startsWith('exercises/') || marker.startsWith('fix:'))
+    return { code: diff, caption: `Edit ${file}` }
   const place = locateChange(readSource(file), diff)
   if (!place) {
     throw new ExcerptError(

@@ -7,9 +7,10 @@ export interface ChangeBlock {
   readonly block: CodeBlock
 }
 
+/** Leaves out `fix` blocks, which edit the chapter's own lines and not ours. */
 export function changeBlocks(markdown: string): ChangeBlock[] {
   return parseCodeBlocks(markdown).flatMap((block) => {
-    const path = /^change: (\S+)$/.exec(block.marker)?.[1]
+    const path = /^(?:change|add): (\S+)$/.exec(block.marker)?.[1]
     return path ? [{ path, block }] : []
   })
 }

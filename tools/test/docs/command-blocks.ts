@@ -28,15 +28,21 @@ export interface DocCommand {
 export function parseDocCommands(text: string): DocCommand[] {
   const commands: DocCommand[] = []
   let changes: FileEdit[] = []
+  let isUsed = true
+  /** The edits that apply to every later command, with the new files among them. */
+  const lasting: FileEdit[] = []
   for (const block of parseCodeBlocks(text)) {
-    const file = /^change: (\S+)$/.exec(block.marker)?.[1]
+    const [, kind, file] = /^(change|add|fix|file): (\S+)$/.exec(block.marker) ?? []
     if (file) {
-      changes.push({ file, lines: block.lines })
-      continue
-    }
-    const newFile = /^file: (\S+)$/.exec(block.marker)?.[1]
-    if (newFile) {
-      changes.push({ file: newFile, lines: block.lines, isNew: true })
+      const edit: FileEdit = {
+        file,
+        lines: block.lines,
+        ...(kind === 'file' && { isNew: true }),
+      }
+      changes.push(edit)
+      if (kind !== 'change' && (kind !== 'file' || lasting.length > 0))
+        lasting.push(edit)
+      isUsed = false
       continue
     }
     if (block.language !== 'console') continue
@@ -53,9 +59,10 @@ export function parseDocCommands(text: string): DocCommand[] {
     const { code = 0, time } = run.groups ?? {}
     for (const command of commandsIn(block, changes, Number(code)))
       commands.push(time ? { ...command, openAt: time } : command)
-    changes = []
+    changes = [...lasting]
+    isUsed = true
   }
-  if (changes.length > 0) throw new Error('the last change is not followed by a command')
+  if (!isUsed) throw new Error('the last change is not followed by a command')
   return commands
 }
 

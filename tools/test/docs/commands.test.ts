@@ -95,6 +95,16 @@ describe('a console block', () => {
     )
   })
 
+  test('keeps additions, fixes and their new files, but not changes', () => {
+    const edit = (marker: string) => `<!-- ${marker} -->\n${fence}diff\n+a\n${fence}\n`
+    const run = `<!-- run -->\n${fence}console\n$ one\n${fence}\n`
+    const first = ['file: a', 'add: b', 'change: c', 'file: d'].map(edit)
+    const steps = parseDocCommands([...first, run, edit('fix: b'), run].join('\n'))
+    expect(steps.map(({ changes }) => changes.map(({ file }) => file).join(''))).toEqual(
+      ['abcd', 'bdb'],
+    )
+  })
+
   test('must say whether it is run', () => {
     const block = `${fence}console\n$ one\n${fence}\n`
     expect(() => parseDocCommands(block)).toThrow(
