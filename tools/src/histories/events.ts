@@ -8,7 +8,7 @@ import type {
 } from './history.ts'
 
 /** One event in a history, independent of the file format. */
-export interface HistoryEvent {
+export interface HistoryEvent extends Pick<Operation, 'args' | 'specification'> {
   readonly type: 'invoke' | 'ok' | 'fail' | 'info'
   readonly process: string
   readonly f: string
@@ -79,16 +79,27 @@ export class HistoryBuilder {
 
   /** A read with no response constrains nothing, so the search can skip it. */
   private addUnknown(invocation: Operation): void {
-    if (READ_OPERATIONS.has(invocation.f)) this.ignoredOps.push(invocation)
+    const isRead = READ_OPERATIONS.has(invocation.f) && !invocation.specification
+    if (isRead) this.ignoredOps.push(invocation)
     else this.operations.push(invocation)
   }
 }
 
 /** Creates an operation whose outcome is unknown until it returns. */
 function pendingOperation(event: HistoryEvent, invokedAt: number): Operation {
-  const { process, f, key, value, condition } = event
+  const { process, f, key, value, condition, args, specification } = event
   const returnedAt = Number.POSITIVE_INFINITY
-  return { process, f, key, value, condition, invokedAt, returnedAt, answer: null }
+  const operation = {
+    process,
+    f,
+    key,
+    value,
+    condition,
+    invokedAt,
+    returnedAt,
+    answer: null,
+  }
+  return args || specification ? { ...operation, args, specification } : operation
 }
 
 const READ_OPERATIONS = new Set(['get', 'read', 'list'])

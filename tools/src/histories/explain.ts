@@ -1,6 +1,7 @@
 import type { Anomaly } from './anomaly.ts'
 import type { HistoryCheckResult } from './check.ts'
 import { callerName, type Operation } from './history.ts'
+import { isSpecified, replayOrder } from './specified.ts'
 
 const MAX_SHOWN_OPERATIONS = 8
 
@@ -14,10 +15,19 @@ export function explainCheckResult(
   initial: unknown = null,
 ): string[] {
   if (result.fault) return explainAnomaly(result.fault)
-  const { key, longest, stuckAt } = result
+  const { key, operations, longest, stuckAt } = result
   const keySuffix = key ? ` for key ${JSON.stringify(key)}` : ''
   const toLine = (index: number) => `  ${formatOperationAt(result, index)}`
-  const stuckLines = stuckAt.slice(0, MAX_SHOWN_OPERATIONS).map(toLine)
+  const order = longest.map((index) => operations[index] as Operation)
+  const after = operations.some(isSpecified) ? replayOrder(order) : null
+  const stuckLines = stuckAt.slice(0, MAX_SHOWN_OPERATIONS).flatMap((index) => {
+    const correct = after?.correctResult(operations[index] as Operation)
+    const note =
+      correct && !longest.includes(index)
+        ? [`    its specification returns ${correct}`]
+        : []
+    return [toLine(index), ...note]
+  })
   if (longest.length === 0) {
     return [
       `the initial value${keySuffix} is ${JSON.stringify(initial)}, so no valid order can begin with`,
@@ -28,7 +38,7 @@ export function explainCheckResult(
   return [
     `the longest valid order${keySuffix} has ${count}, ending with`,
     ...longest.slice(-MAX_SHOWN_OPERATIONS).map(toLine),
-    'and cannot be extended with',
+    `${after ? `which leaves ${after.text}, ` : ''}and cannot be extended with`,
     ...stuckLines,
   ]
 }
@@ -58,14 +68,15 @@ function formatOperationAt({ operations }: HistoryCheckResult, index: number): s
 
 function formatOperation(operation: Operation): string {
   const { answer } = operation
-  return `${formatRequest(operation)} → ${answer ? JSON.stringify(answer) : 'unknown'}`
+  return `${formatRequest(operation)} → ${answer ? JSON.stringify(answer.result ?? answer) : 'unknown'}`
 }
 
 export function formatRequest(operation: Operation): string {
-  const { f, key, value, condition } = operation
+  const { f, key, value, args, condition } = operation
   const parts = [`${callerName(operation)}: ${f}`]
   if (key) parts.push(key)
   if (value != null && f !== 'get' && f !== 'read') parts.push(JSON.stringify(value))
+  if (args) parts.push(JSON.stringify(args))
   if (condition) parts.push(`if ${JSON.stringify(condition)}`)
   return parts.join(' ')
 }

@@ -16,7 +16,27 @@ export interface OperationResponse {
   readonly previous?: unknown
   /** Whether the condition was met. */
   readonly held?: boolean | undefined
+  /** The whole response, which only a specification can check. */
+  readonly result?: unknown
 }
+
+/** The keys and values that a specification reads and changes. */
+export interface Store {
+  get(key: string): string | undefined
+  has(key: string): boolean
+  /** In order. */
+  keys(): string[]
+  /** Gives the key a new version, even if the value stays the same. */
+  set(key: string, value: string): void
+  delete(key: string): void
+}
+
+/**
+ * What one request means: it changes the store and returns the correct result.
+ *
+ * @param observed the result that the client got; undefined if the outcome is unknown.
+ */
+export type Specification = (store: Store, observed: unknown) => unknown
 
 /** One result of a list operation. */
 export type ListItem = readonly [
@@ -38,6 +58,10 @@ export interface Operation {
    */
   readonly value: unknown
   readonly condition: Condition | null
+  /** The request's other fields, which only a specification can give a meaning. */
+  readonly args?: object | undefined
+  /** Replaces the built-in meaning of `f`, if it has one. */
+  readonly specification?: Specification | undefined
   /** The invocation and the return, as positions in the history. */
   readonly invokedAt: number
   /**

@@ -66,7 +66,7 @@ function isCasConsistent(
 }
 
 /** The state of one key. */
-interface KeyState {
+export interface KeyState {
   /** Null when the key is absent. */
   readonly value: unknown
   /**
@@ -151,13 +151,19 @@ export function acknowledgedVersions(
   return new Set(operations.map(writtenVersion).filter((version) => version !== null))
 }
 
-/** The version that a successful write reported, or null. */
+/** The version that a successful write reported; null if it may not have written. */
 export function writtenVersion(operation: Operation): number | null {
-  return isReadOnly(operation) ? null : (operation.answer?.version ?? null)
+  if (isReadOnly(operation) || operation.specification) return null
+  return operation.answer?.version ?? null
 }
 
 /** Whether an operation is a read, or a write whose condition failed. */
-export function isReadOnly({ f, answer }: Pick<Operation, 'f' | 'answer'>): boolean {
+export function isReadOnly({
+  f,
+  answer,
+  specification,
+}: Pick<Operation, 'f' | 'answer' | 'specification'>): boolean {
+  if (specification) return false
   return f === 'get' || f === 'read' || f === 'list' || answer?.held === false
 }
 

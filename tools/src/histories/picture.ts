@@ -18,8 +18,9 @@ import {
   type OperationResponse,
   type StaleRead,
 } from './history.ts'
-import { multiKeyModel } from './model.ts'
+import { type Model, multiKeyModel } from './model.ts'
 import type { Verdict } from './search.ts'
+import { isSpecified, specifiedStoreModel } from './specified.ts'
 
 type Outcome = 'done' | 'not done' | 'unknown' | 'stale'
 
@@ -150,13 +151,16 @@ function replaySteps(
 ) {
   const { operations, longest, key } = result
   const keyModel = MODELS[modelName](history.operations)
-  const model = key === null ? multiKeyModel(keyModel, history.initial) : keyModel
+  const storeModel = operations.some(isSpecified)
+    ? specifiedStoreModel(history.operations)
+    : multiKeyModel(keyModel, history.initial)
+  const model: Model<unknown> = key === null ? storeModel : keyModel
   let state = model.initial(history.initial)
   return longest.map((index, i) => {
     const operation = operations[index] as Operation
     const before = model.tell(state)
-    state = model.step(state as never, operation) as typeof state
-    return { operation, number: i + 1, before, after: model.tell(state as never) }
+    state = model.step(state, operation)
+    return { operation, number: i + 1, before, after: model.tell(state) }
   })
 }
 
@@ -262,12 +266,13 @@ function describeRequest(
   key: string | null,
   maxLength: number,
 ): string {
-  const { f, value, condition } = operation
+  const { f, value, args, condition } = operation
   const isRead = f === 'get' || f === 'read'
   const words = [
     f,
     key === null || key !== operation.key ? operation.key : '',
     isRead || f === 'list' || value == null ? '' : formatValue(value, maxLength),
+    args ? describeFields(args, maxLength) : '',
     condition ? `if ${describeCondition(condition)}` : '',
   ]
   return words.filter(Boolean).join(' ')
@@ -280,6 +285,10 @@ function describeResponse(
 ): string {
   if (response === null) return '?'
   if (response.held === false) return 'condition failed'
+  if (response.result !== undefined) {
+    const { kind = '', version: _version, ...fields } = Object(response.result)
+    return `${kind} ${describeFields(fields, maxLength)}`.trim()
+  }
   if (f === 'list') {
     const pairs = (response.value ?? []) as readonly ListItem[]
     const texts = pairs.map(
@@ -309,6 +318,12 @@ function describeInFull(operation: Operation | StaleRead, outcome: Outcome): str
   const serverNote =
     server === undefined ? '' : `, from server ${server} (incarnation ${incarnation})`
   return `${heading} → ${facts.join(', ')}${outcome === 'stale' ? `, stale${serverNote}` : ''}`
+}
+
+function describeFields(fields: object, maxLength: number): string {
+  return Object.entries(fields)
+    .map(([name, value]) => `${name}=${formatValue(value, maxLength)}`)
+    .join(' ')
 }
 
 /** Keeps the end of a long string, since the latest append is the most informative. */

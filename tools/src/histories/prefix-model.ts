@@ -33,9 +33,9 @@ export function isPlainKey(operations: readonly Operation[], initial: unknown): 
     !hasAppends || typeof (value ?? '') === 'string'
   return (
     isPlainValue(initial) &&
-    operations.every(({ f, value, condition, answer }) => {
+    operations.every(({ f, value, condition, answer, specification }) => {
       const { held, version, previous, value: result } = answer ?? {}
-      if (f === 'cas' || condition !== null) return false
+      if (f === 'cas' || condition !== null || specification) return false
       if (held === false || version !== undefined || previous !== undefined) return false
       if (f === 'get' || f === 'read')
         return result !== undefined && isPlainValue(result)

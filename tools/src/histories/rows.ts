@@ -1,10 +1,10 @@
 /** This project's history format, with one row per event. */
 import { checkLinearizability, type HistoryCheckResult } from './check.ts'
 import { HistoryBuilder, type HistoryEvent } from './events.ts'
-import type { Condition, History, OperationResponse } from './history.ts'
+import type { Condition, History, Operation, OperationResponse } from './history.ts'
 
 /** An operation's invocation or completion, using Jepsen's field names. */
-export interface HistoryRow {
+export interface HistoryRow extends Pick<Operation, 'args' | 'specification'> {
   /** `ok` means done, `fail` means not done, and `info` means unknown. */
   readonly type: 'invoke' | 'ok' | 'fail' | 'info'
   /** A client. It has one operation in flight at most, and stops after an `info`. */
@@ -22,6 +22,8 @@ export interface HistoryRow {
   readonly held?: boolean | undefined
   readonly version?: number | null | undefined
   readonly previous?: unknown
+  /** The whole response, for a specification to check. */
+  readonly result?: unknown
   /** Marks a stale read, which one server answers from its applied state. */
   readonly stale?: true | undefined
   /** The server that answered a stale read, and its incarnation. */
@@ -30,7 +32,19 @@ export interface HistoryRow {
 }
 
 export function rowToEvent(row: HistoryRow): HistoryEvent {
-  const { type, process, f, key, value, time, stale, server, life } = row
+  const {
+    type,
+    process,
+    f,
+    key,
+    value,
+    time,
+    stale,
+    server,
+    life,
+    args,
+    specification,
+  } = row
   return {
     type,
     process: `${process}`,
@@ -39,6 +53,8 @@ export function rowToEvent(row: HistoryRow): HistoryEvent {
     value,
     time,
     condition: row.if ?? null,
+    args,
+    specification,
     stale: stale ? { life: life === undefined ? null : `${server}.${life}` } : null,
     answer: type === 'invoke' ? NO_RESPONSE : rowToResponse(row),
   }
@@ -52,7 +68,9 @@ function rowToResponse({
   previous,
   version,
   held,
+  result,
 }: HistoryRow): OperationResponse {
+  if (result !== undefined) return { result, held, version }
   const isRead = f === 'get' || f === 'read' || f === 'list'
   return {
     value: isRead ? value : undefined,

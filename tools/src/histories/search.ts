@@ -42,6 +42,8 @@ export interface Shortcuts<State> {
   isHarmless(operation: Operation, state: State): boolean
   /** Ends the search as unknown. `depth` is the length of the current order. */
   givesUp?(steps: number, depth: number): boolean
+  /** Skips orders with more pending operations in a row, so it may miss a valid one. */
+  readonly maxPendingInARow?: number
 }
 
 const STEPS_PER_CLOCK_CHECK = 1024
@@ -151,6 +153,7 @@ class Search<State> {
     const tried = new Set<string>()
     for (const index of completed.sort(events.byReturn))
       if (this.canApply(index, stateId) && this.addIfNew(index, tried)) yield index
+    if (this.endsWithEnoughPending()) return
     const seenPending = new Set<string>()
     const pending = events
       .pendingCandidates()
@@ -160,6 +163,13 @@ class Search<State> {
       if (!this.canApply(index, stateId) || !this.addIfNew(index, tried)) continue
       if (this.isUseful(index, stateId, completed, pendingOps)) yield index
     }
+  }
+
+  private endsWithEnoughPending(): boolean {
+    const { order, events, shortcuts } = this
+    const limit = shortcuts?.maxPendingInARow ?? Number.POSITIVE_INFINITY
+    if (order.length < limit) return false
+    return order.slice(-limit).every((index) => events.isPending(index))
   }
 
   private canApply(index: number, stateId: number): boolean {
@@ -196,9 +206,10 @@ class Search<State> {
     return completed.some((index) => {
       const operation = this.operationAt(index)
       // A no-op whose response is already correct can be linearized first instead. An
-      // empty append is the exception: after a delete, it recreates the key.
-      if (operation.f !== 'append' && states.after(stateId, index) === stateId)
-        return false
+      // empty append is an exception: after a delete, it recreates the key. A
+      // specification, too, may do more in another state.
+      const mayDoMore = operation.f === 'append' || operation.specification
+      if (!mayDoMore && states.after(stateId, index) === stateId) return false
       return model.mayLead(this.operationAt(writeIndex), after, operation, pendingOps)
     })
   }

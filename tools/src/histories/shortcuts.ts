@@ -7,8 +7,8 @@
  * - A read that fits goes next, and nothing else is tried in its place.
  * - Identical operations are tried in one order only.
  * - Reads reveal the order of writes, as prefix-model.ts explains. This applies to keys
- *   without `cas`, conditions, versions or `previous`, and only when each key is
- *   searched separately.
+ *   without `cas`, conditions, versions, `previous` or specifications, and only when
+ *   each key is searched separately.
  *
  * A read that no write explains is a violation by itself, so check.ts looks for one when
  * a short search is inconclusive.
@@ -17,7 +17,7 @@
  * and fails unless its histories reach each shortcut.
  */
 import type { Operation } from './history.ts'
-import { isReadOnly, type Model, multiKeyModel } from './model.ts'
+import { isReadOnly, type Model } from './model.ts'
 import { isPlainKey, PrefixModel } from './prefix-model.ts'
 import {
   type LinearizationLimits,
@@ -25,6 +25,7 @@ import {
   type Shortcuts,
   searchLinearization,
 } from './search.ts'
+import { isSpecified } from './specified.ts'
 
 /** How far to look for the wrong response. Each such read has to be traced in full. */
 const MAX_UNPLANNED_READS = 200
@@ -34,6 +35,8 @@ const EASY_STEPS_PER_OPERATION = 1.5
 const EASY_BURST_STEPS = 200
 /** One step can take time quadratic in the number of pending operations. */
 const MAX_EASY_PENDING = 50
+
+const MAX_SHORT_SEQUENCE = 8
 
 /**
  * Preparing the shortcuts costs more than searching a key with little contention, so
@@ -57,15 +60,26 @@ export function searchEasyKey(
   return result.verdict === 'linearizable' ? result : null
 }
 
-/** Searches the operations of all keys together. */
-export function searchStore(
-  keyModel: Model<unknown>,
+/** Searches with the shortcuts that suit any operation, on one key or on all. */
+export function searchAny(
+  model: Model<unknown>,
   initial: unknown,
   operations: readonly Operation[],
   limits: LinearizationLimits,
 ): LinearizationResult {
-  const model = multiKeyModel(keyModel, initial)
-  return searchLinearization(model, initial, operations, limits, shortcutsOf(model))
+  const search = (shortcuts: Shortcuts<unknown>) =>
+    searchLinearization(model, initial, operations, limits, shortcuts)
+  // With a specification, any sequence of pending operations might explain a response.
+  // There are very many, and the one that does is usually short.
+  if (operations.some(isSpecified)) {
+    const pendingCount = operations.filter(({ answer }) => !answer).length
+    for (let limit = 1; limit < Math.min(pendingCount, MAX_SHORT_SEQUENCE); limit += 1) {
+      const result = search({ ...shortcutsOf(model), maxPendingInARow: limit })
+      if (result.verdict === 'linearizable') return result
+      if (result.verdict === 'unknown') break
+    }
+  }
+  return search(shortcutsOf(model))
 }
 
 /** Searches the operations of one key. */
@@ -76,7 +90,7 @@ export function searchKey(
   limits: LinearizationLimits,
 ): LinearizationResult {
   if (!isPlainKey(operations, initial))
-    return searchLinearization(model, initial, operations, limits, shortcutsOf(model))
+    return searchAny(model, initial, operations, limits)
   const result = searchPrefixes(initial, operations, limits, Infinity)
   if (result.verdict !== 'not linearizable') return result
   // The search may have stopped early for the sake of a later read. A counterexample
@@ -118,7 +132,7 @@ function shortcutsOf<State>(model: Model<State>): Shortcuts<State> {
 }
 
 /** A pending operation behaves like one that succeeded and reported nothing else. */
-function signatureOf({ f, key, value, condition, answer }: Operation): string {
+function signatureOf({ f, key, value, condition, args, answer }: Operation): string {
   const response = { ...answer, held: answer?.held ?? true }
-  return JSON.stringify({ f, key, value, condition, response })
+  return JSON.stringify({ f, key, value, condition, args, response })
 }

@@ -9,6 +9,8 @@
 import { type Anomaly, invocationsAndReturns } from './anomaly.ts'
 import { bisect } from './collections.ts'
 import type { History, ListItem, Operation, StaleRead } from './history.ts'
+import { isReadOnly } from './model.ts'
+import { isSpecified } from './specified.ts'
 import { isSame } from './values.ts'
 
 /**
@@ -73,13 +75,19 @@ interface KnownWrite {
 class VersionHistory {
   /** Each key's writes, sorted by version. */
   private readonly writes = new Map<string, KnownWrite[]>()
+  /** The versions that no further key can have, and those that reads have revealed. */
   private readonly versions = new Set<number>()
+  private readonly observed = new Set<string>()
   /** Each key's writes of unknown version. Pending ones may never have taken effect. */
   private readonly unversionedWrites = new Map<string, Operation[]>()
+  /** When the first specified operation began. It may write anything to any keys. */
+  private readonly specifiedAt: number
   private readonly initial: unknown
 
   constructor({ operations, staleReads, initial }: History) {
     this.initial = initial
+    this.specifiedAt =
+      operations.find(isSpecified)?.invokedAt ?? Number.POSITIVE_INFINITY
     for (const operation of operations) this.recordWrite(operation)
     for (const read of [...operations, ...staleReads]) this.recordObservedWrite(read)
     for (const keyWrites of this.writes.values())
@@ -102,9 +110,10 @@ class VersionHistory {
 
   private recordWrite(operation: Operation): void {
     const { f, key, invokedAt, answer } = operation
-    if (f === 'get' || f === 'list' || answer?.held === false) return
+    if (isReadOnly(operation) || isSpecified(operation)) return
     const version = answer?.version
     if (typeof version === 'number') {
+      this.versions.add(version)
       this.addWrite(key, { version, value: valueAfter(operation), invokedAt })
     } else if (f !== 'delete' || answer?.previous !== null) {
       const keyWrites = this.unversionedWrites.get(key)
@@ -114,20 +123,27 @@ class VersionHistory {
   }
 
   /** A read can reveal the version of a write whose response was lost. */
-  private recordObservedWrite({ f, key, answer }: Operation): void {
+  private recordObservedWrite(read: Operation): void {
+    const { f, key, answer } = read
     const { value, version } = answer ?? {}
     if (f !== 'get' || answer?.held === false || typeof version !== 'number') return
-    if (this.versions.has(version)) return
-    const writers = this.unversionedWrites
-      .get(key)
-      ?.filter((candidate) => couldProduce(candidate, value))
-    if (!writers || writers.length === 0) return
-    const invokedAt = Math.min(...writers.map((writer) => writer.invokedAt))
+    if (isSpecified(read) || this.versions.has(version)) return
+    if (this.observed.has(`${version} of ${key}`)) return
+    const writers = (this.unversionedWrites.get(key) ?? []).filter((candidate) =>
+      couldProduce(candidate, value),
+    )
+    const invokedAt = Math.min(
+      this.specifiedAt,
+      ...writers.map((each) => each.invokedAt),
+    )
+    if (invokedAt === Number.POSITIVE_INFINITY) return
+    this.observed.add(`${version} of ${key}`)
+    // Only a specified operation can give several keys the same version.
+    if (this.specifiedAt > read.returnedAt) this.versions.add(version)
     this.addWrite(key, { version, value, invokedAt })
   }
 
   private addWrite(key: string, write: KnownWrite): void {
-    this.versions.add(write.version)
     const keyWrites = this.writes.get(key)
     if (keyWrites) keyWrites.push(write)
     else this.writes.set(key, [write])
@@ -170,7 +186,7 @@ class VersionHistory {
       isValueUnknown || isSame(lastWrite ? lastWrite.value : this.initial, value)
     const version = read.answer?.version
     if (version !== undefined) return matches && lastWrite?.version === version
-    if (matches) return true
+    if (matches || this.specifiedAt < read.returnedAt) return true
     const unversionedWrites = this.unversionedWrites.get(key) ?? []
     return unversionedWrites.some(
       (candidate) =>

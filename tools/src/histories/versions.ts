@@ -6,6 +6,7 @@
 import { type Anomaly, invocationsAndReturns } from './anomaly.ts'
 import type { History, ListItem, Operation } from './history.ts'
 import { writtenVersion } from './model.ts'
+import { isSpecified } from './specified.ts'
 
 /** A key's version, as reported in a response. */
 interface Observation {
@@ -22,11 +23,13 @@ interface VersionFloor {
 
 /** @returns the violation by the earliest operation to return, if any. */
 export function findVersionAnomaly({ operations }: History): Anomaly | null {
+  // The search checks a specified operation's version. It may be that of several keys.
   const completed = operations.filter(
-    ({ f, answer }) => answer !== null && (f === 'list' || answer.version != null),
+    ({ f, answer, specification }) =>
+      answer !== null && !specification && (f === 'list' || answer.version != null),
   )
   const floors = new Map<Operation, VersionFloor>()
-  const tracker = new VersionTracker()
+  const tracker = new VersionTracker(operations.some(isSpecified))
   for (const { operation, isReturn } of invocationsAndReturns(completed)) {
     if (!isReturn) {
       floors.set(operation, tracker.floorAtInvocation(operation))
@@ -46,6 +49,11 @@ class VersionTracker {
   private readonly writesByVersion = new Map<number, Observation>()
   private readonly highestByKey = new Map<string, Observation>()
   private highest: Observation | undefined
+  private readonly mayShareVersions: boolean
+
+  constructor(mayShareVersions: boolean) {
+    this.mayShareVersions = mayShareVersions
+  }
 
   floorAtInvocation({ f, key }: Operation): VersionFloor {
     const overall = this.highest
@@ -61,7 +69,7 @@ class VersionTracker {
   observe(observation: Observation, floor: VersionFloor): Anomaly | null {
     const { operation, key, version } = observation
     const first = this.firstByVersion.get(version) ?? observation
-    if (first.key !== key)
+    if (first.key !== key && !this.mayShareVersions)
       return versionAnomaly('Two keys have the same version.', observation, first)
     const isWrite = writtenVersion(operation) !== null
     const duplicate = this.writesByVersion.get(version)

@@ -58,7 +58,7 @@ interface TransportModule {
 }
 interface RecorderModule {
   readonly toRequestFields: (operation: KvOperation) => RequestFields
-  readonly toResponseFields: (result: object) => ResponseFields
+  readonly toResponseFields: (result: object, request: RequestFields) => ResponseFields
 }
 interface SimulatorModule {
   readonly part: {
@@ -151,7 +151,7 @@ export class RecordedClient {
       ...(consistency && { consistency }),
     })
     const { outcome, result } = report
-    const response = result ? clients.recorder.toResponseFields(result) : {}
+    const response = result ? clients.recorder.toResponseFields(result, request) : {}
     recordOutcome(HISTORY_TYPES[outcome], performance.now(), response)
     const msg = `${describeOperation(request)}: ${outcome}`
     const returnFields = { ...request, outcome, answer: response }

@@ -2,8 +2,9 @@
 
 import type { HistoryCheckResult } from '../histories/check.ts'
 import type { History, ListItem, Operation } from '../histories/history.ts'
-import { acknowledgedVersions, isReadOnly, keyValueModel } from '../histories/model.ts'
+import { isReadOnly } from '../histories/model.ts'
 import type { HistoryRow } from '../histories/rows.ts'
+import { isSpecified, replayOrder } from '../histories/specified.ts'
 import type { Citation } from '../testlog/evidence.ts'
 import { placeOf } from './history.ts'
 
@@ -24,18 +25,21 @@ export function citeOperations(
   const wrong = result.fault?.operation ?? firstStuck
   if (!wrong) return []
   const order = result.longest.flatMap((index) => result.operations[index] ?? [])
+  // Values can be traced only through writes that store what the client sent.
+  const isTraceable = !history.operations.some(isSpecified)
+  const phantoms = isTraceable ? phantomWrites(wrong, history) : null
   const others = result.fault?.before
     ? [result.fault.before]
-    : (phantomWrites(wrong, history) ?? (result.fault ? [] : predecessors(wrong, order)))
+    : (phantoms ?? (result.fault ? [] : predecessors(wrong, order)))
   // With nothing before it, a response may show a value from elsewhere.
-  const seen = wrong.answer?.value ?? wrong.answer?.previous
+  const seen = isTraceable ? (wrong.answer?.value ?? wrong.answer?.previous) : null
   const writers = history.operations.filter(
     (each) => isWrite(each) && each.value === seen,
   )
   const source = seen != null && writers.length === 1 ? writers : stuck.slice(1, 2)
   const rivals = others.length > 0 || result.fault ? others : source
-  const isOfOneKey = !result.fault && wrong.f !== 'list'
-  const value = isOfOneKey ? valueAfter(order, wrong.key) : null
+  const isOfOneKey = !result.fault && wrong.f !== 'list' && wrong.key !== ''
+  const value = isOfOneKey ? replayOrder(order).valueOf(wrong.key) : null
   const expectation = isOfOneKey && { expected: quote(value) }
   // An append that executes again can land on top of a later write.
   const repeated = order.findLast(
@@ -110,15 +114,6 @@ function predecessors(wrong: Operation, order: readonly Operation[]): Operation[
   return [...new Set([earlier, rival])].flatMap((operation) => operation ?? [])
 }
 
-/** Replays a legal order on the checker's model. */
-function valueAfter(order: readonly Operation[], key: string): unknown {
-  const model = keyValueModel(acknowledgedVersions(order))
-  let state = model.initial(null)
-  for (const operation of order.filter((each) => each.key === key && tookEffect(each)))
-    state = model.step(state, operation) ?? state
-  return state.value
-}
-
 /** Whether or not its condition was met. */
 function isWrite({ f }: Pick<Operation, 'f'>): boolean {
   return !isReadOnly({ f, answer: null })
@@ -130,7 +125,8 @@ function tookEffect(operation: Operation): boolean {
 
 function describeResponse({ f, answer }: Operation): string {
   if (!answer) return ''
-  const { value, version, previous, held } = answer
+  const { value, version, previous, held, result } = answer
+  if (result !== undefined) return JSON.stringify(result)
   if (f === 'list') {
     const items = (value as readonly ListItem[]).map(
       ([key, text]) => `${key}=${quote(text)}`,

@@ -1,13 +1,17 @@
 import { HistoryBuilder } from '../histories/events.ts'
 import type { History } from '../histories/history.ts'
 import { type HistoryRow, rowToEvent } from '../histories/rows.ts'
+import { assertCheckable, withGuardedSpecification } from './specifications.ts'
 import type { AppliedEntry } from './view.ts'
 
 /** The fields of a history row that describe a client's request or its response. */
-export type RequestFields = Pick<HistoryRow, 'f' | 'key' | 'value' | 'if' | 'stale'>
+export type RequestFields = Pick<
+  HistoryRow,
+  'f' | 'key' | 'value' | 'if' | 'args' | 'specification' | 'stale'
+>
 export type ResponseFields = Pick<
   HistoryRow,
-  'value' | 'held' | 'version' | 'previous' | 'stale' | 'server' | 'life'
+  'value' | 'held' | 'version' | 'previous' | 'result' | 'stale' | 'server' | 'life'
 >
 
 /** Which operation of which client an invocation is. The rows themselves don't say. */
@@ -19,11 +23,18 @@ export function placeOf(
   return invocation && places.get(invocation)
 }
 
-/** Like `historyFromRows`, but operations know their client's ID in the test log. */
+/**
+ * Like `historyFromRows`, but operations know their client's ID in the test log.
+ *
+ * @throws SetupError if the checker can't know what an operation means.
+ */
 export function historyOfClients(rows: readonly HistoryRow[]): History {
   const builder = new HistoryBuilder()
-  for (const row of rows) builder.add(rowToEvent(row), placeOf(row)?.client)
-  return builder.finish(null)
+  for (const row of rows)
+    builder.add(rowToEvent(withGuardedSpecification(row)), placeOf(row)?.client)
+  const history = builder.finish(null)
+  assertCheckable(history)
+  return history
 }
 
 /** The Jepsen-style history of all client operations. */

@@ -1,5 +1,6 @@
 /** The deterministic simulator: runs a cluster, injects faults and checks invariants. */
 
+export type { Store } from '../histories/history.ts'
 export type { HistoryRow } from '../histories/rows.ts'
 export type { Rpc } from '../testlog/event.ts'
 export { silentLogger } from '../testlog/logger.ts'
