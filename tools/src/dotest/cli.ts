@@ -6,7 +6,7 @@ import { printLine } from '../cli/print.ts'
 import { ROOT } from '../cli/root.ts'
 import { listParts } from '../parts/find.ts'
 import { type DotestOptions, parseDotestOptions } from './options.ts'
-import { printTestError } from './print.ts'
+import { printTestErrors } from './print.ts'
 import { DotestSession, type ShowTimeline } from './session.ts'
 import { CancelledError, LoadError, PartTests } from './tests.ts'
 
@@ -62,7 +62,7 @@ async function reportLoadErrors(
     printLine(`The tests of ${part} cannot be loaded:`)
     // Every test file that imports a broken module reports the same error.
     const causes = new Map(error.errors.map((cause) => [cause.message, cause]))
-    for (const cause of causes.values()) printTestError(ROOT, cause)
+    printTestErrors(ROOT, [...causes.values()])
     return 1
   }
 }
