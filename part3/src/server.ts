@@ -18,6 +18,7 @@ import type {
 } from './messages.ts'
 import { ConsensusModule, type ConsensusModuleOptions } from './raft.ts'
 import {
+  assertDeclared,
   decodeMessage,
   encodeMessage,
   type Message,
@@ -114,6 +115,7 @@ export class Server {
       RequestVote: (args) => this.consensus.requestVote(args as RequestVoteArgs),
       AppendEntries: (args) => this.consensus.appendEntries(args as AppendEntriesArgs),
     }
+    assertDeclared(Object.keys(this.handlers) as RpcMethod[])
     this.grpcServer.addService(TransportService.service, {
       Open: (duplex: grpc.ServerDuplexStream<Piece, Piece>) => this.serve(duplex),
     })
@@ -347,12 +349,16 @@ function closeLink({ client, connection }: PeerConnection): void {
 const NO_BYTES = new Uint8Array()
 
 /**
- * Votes are urgent, so they may overtake queued entries. So may a heartbeat that points
- * before those entries. One that points at them would be rejected.
+ * Other RPCs, such as votes, are urgent, so they may overtake queued entries. So may a
+ * heartbeat that points before those entries. One that points at them would be rejected.
  */
 function mayOvertake({ method, args }: Message, queued: Message): boolean {
-  if (method === 'RequestVote') return true
+  if (method !== 'AppendEntries') return true
   const { entries, prevLogIndex } = args as AppendEntriesArgs
-  const isBefore = prevLogIndex <= (queued.args as AppendEntriesArgs).prevLogIndex
-  return entries.length === 0 && isBefore
+  return entries.length === 0 && prevLogIndex <= prevLogIndexOf(queued)
+}
+
+/** A heartbeat depends on no other RPC, so it may overtake any of those. */
+function prevLogIndexOf({ method, args }: Message): number {
+  return method === 'AppendEntries' ? (args as AppendEntriesArgs).prevLogIndex : Infinity
 }

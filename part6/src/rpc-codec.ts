@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url'
 import { crc32 } from 'node:zlib'
 import * as grpc from '@grpc/grpc-js'
 import { loadSync } from '@grpc/proto-loader'
-import type { AppendEntriesArgs, InstallSnapshotArgs } from './messages.ts'
+import type { AppendEntriesArgs, InstallSnapshotArgs, LogEntry } from './messages.ts'
 import type { EncodedMessage } from './stream.ts'
 
 export type RpcMethod = 'RequestVote' | 'AppendEntries' | 'InstallSnapshot' | 'ReadIndex'
@@ -19,9 +19,7 @@ export interface Message {
 }
 
 const PROTO_FILE = fileURLToPath(new URL('../raft.proto', import.meta.url))
-const proto = grpc.loadPackageDefinition(
-  loadSync(PROTO_FILE, { longs: Number, defaults: true }),
-)
+const proto = loadProto()
 const { Raft, Transport } = proto.raft as grpc.GrpcObject
 const { service: RaftService } = Raft as grpc.ServiceClientConstructor
 export const TransportService = Transport as grpc.ServiceClientConstructor
@@ -33,10 +31,29 @@ const RPC_DEFINITIONS = RaftService as Record<
 /** The limit for terms and indexes. Above 2^53, adding 1 to a number has no effect. */
 const MAX_NUMBER = 2 ** 52
 
+function loadProto(): grpc.GrpcObject {
+  try {
+    const definition = loadSync(PROTO_FILE, { longs: Number, defaults: true })
+    return grpc.loadPackageDefinition(definition)
+  } catch (error) {
+    throw new Error(`cannot load raft.proto: ${(error as Error).message}`)
+  }
+}
+
+/** Fails at startup, instead of when a server first sends the RPC. */
+export function assertDeclared(methods: readonly RpcMethod[]): void {
+  for (const method of methods) {
+    const definition = RPC_DEFINITIONS[method]
+    if (!definition)
+      throw new Error(`add the RPC ${method} to service Raft in raft.proto`)
+  }
+}
+
 export function encodeMessage({ id, method, kind, args }: Message): EncodedMessage {
   const { requestSerialize, responseSerialize } = RPC_DEFINITIONS[method]
   const serialize = kind === 'request' ? requestSerialize : responseSerialize
-  const message = 'data' in args ? { ...args, checksum: chunkChecksum(args) } : args
+  const isChunk = method === 'InstallSnapshot' && kind === 'request'
+  const message = isChunk ? { ...args, checksum: chunkChecksum(args) } : args
   return { id, method, bytes: serialize(message) }
 }
 
@@ -57,13 +74,11 @@ export function decodeMessage(
   const deserialize = type === 'request' ? requestDeserialize : responseDeserialize
   try {
     const message = deserialize(Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes))
-    if ('checksum' in message && message.checksum !== chunkChecksum(message)) {
+    const isChunk = method === 'InstallSnapshot' && 'checksum' in message
+    if (isChunk && message.checksum !== chunkChecksum(message)) {
       return 'its data does not match its checksum'
     }
-    return (
-      validateNumbers(message) ??
-      ('entries' in message ? restoreNullCommands(message) : message)
-    )
+    return validateNumbers(message) ?? restoreNullCommands(message)
   } catch (error) {
     return `cannot decode the ${method} ${type}: ${(error as Error).message}`
   }
@@ -71,10 +86,14 @@ export function decodeMessage(
 
 /** Protobuf has no null, so restore `command: null` in entries without a command. */
 function restoreNullCommands(message: object): object {
-  const { entries } = message as AppendEntriesArgs
-  if (entries.every(({ command }) => command !== undefined)) return message
-  const restored = entries.map(({ term, command = null }) => ({ term, command }))
+  const { entries } = message as Partial<AppendEntriesArgs>
+  if (!Array.isArray(entries) || !entries.some(lacksCommand)) return message
+  const restored = entries.map((entry) => ({ ...entry, command: entry.command ?? null }))
   return { ...message, entries: restored }
+}
+
+function lacksCommand({ term, command }: Partial<LogEntry>): boolean {
+  return term !== undefined && command === undefined
 }
 
 /** Returns an error message if any number is too large, and null otherwise. */

@@ -22,6 +22,7 @@ import type {
 } from './messages.ts'
 import { ConsensusModule, type ConsensusModuleOptions } from './raft.ts'
 import {
+  assertDeclared,
   decodeMessage,
   encodeMessage,
   type Message,
@@ -134,6 +135,7 @@ export class Server {
         return null
       },
     }
+    assertDeclared(Object.keys(this.handlers) as RpcMethod[])
     this.grpcServer.addService(TransportService.service, {
       Open: (duplex: grpc.ServerDuplexStream<Piece, Piece>) => this.serve(duplex),
     })
@@ -376,14 +378,14 @@ function closeLink({ client, connection }: PeerConnection): void {
 
 const NO_BYTES = new Uint8Array()
 
-function isHeartbeat({ args }: Message): boolean {
-  return (args as Partial<AppendEntriesArgs>).entries?.length === 0
+function isHeartbeat({ method, args }: Message): boolean {
+  return method === 'AppendEntries' && (args as AppendEntriesArgs).entries.length === 0
 }
 
 /**
- * Votes and reads are urgent, so they may overtake queued entries. So may a heartbeat
- * that points before those entries, which keeps the follower from timing out. One that
- * points at them would be rejected. A snapshot chunk counts as index 0.
+ * Other RPCs, such as votes, are urgent, so they may overtake queued entries. So may a
+ * heartbeat that points before those entries. One that points at them would be rejected.
+ * A snapshot chunk counts as index 0.
  */
 function mayOvertake({ method, args }: Message, queued: Message): boolean {
   if (method === 'InstallSnapshot') return false
@@ -392,7 +394,8 @@ function mayOvertake({ method, args }: Message, queued: Message): boolean {
   return entries.length === 0 && prevLogIndex <= prevLogIndexOf(queued)
 }
 
-function prevLogIndexOf({ args }: Message): number {
-  const isSnapshotChunk = 'lastIncludedIndex' in args
-  return isSnapshotChunk ? 0 : (args as AppendEntriesArgs).prevLogIndex
+/** A heartbeat depends on no other RPC, so it may overtake any of those. */
+function prevLogIndexOf({ method, args }: Message): number {
+  if (method === 'InstallSnapshot') return 0
+  return method === 'AppendEntries' ? (args as AppendEntriesArgs).prevLogIndex : Infinity
 }

@@ -88,14 +88,16 @@ export class SlowLink {
     this.waiting = []
   }
 
-  private mayOvertake({ kind, args }: Rpc): boolean {
+  private mayOvertake({ method, kind, args }: Rpc): boolean {
     if (this.transport === 'calls') return false
     if (kind === 'reply') return true
-    if (!Array.isArray(args.entries)) return !isSnapshotChunk(args)
-    const precedes = ({ rpc: { args: queued } }: QueuedMessage) =>
+    if (method !== 'AppendEntries') return method !== 'InstallSnapshot'
+    // Snapshot chunks precede all entries in log order.
+    const precedes = ({ rpc: queued }: QueuedMessage) =>
       Number(args.prevLogIndex) <=
-      (isSnapshotChunk(queued) ? 0 : Number(queued.prevLogIndex))
-    return args.entries.length === 0 && this.waiting.every(precedes)
+      (queued.method === 'InstallSnapshot' ? 0 : Number(queued.args.prevLogIndex))
+    const isHeartbeat = !Array.isArray(args.entries) || args.entries.length === 0
+    return isHeartbeat && this.waiting.every(precedes)
   }
 
   private sendChunk(): void {
@@ -125,11 +127,6 @@ export class SlowLink {
     this.waiting = this.waiting.filter(({ queuedAt }) => queuedAt >= cutoff)
     for (const { giveUp } of expired) giveUp('deadline exceeded')
   }
-}
-
-/** Snapshot chunks precede all entries in log order. */
-function isSnapshotChunk(args: Rpc['args']): boolean {
-  return args.offset !== undefined
 }
 
 interface QueuedMessage extends OutgoingMessage {
