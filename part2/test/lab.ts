@@ -1,8 +1,8 @@
 /**
  * The adapter between this part and the simulator, which knows nothing else about it.
  */
-import type { Part, ServerView } from 'tools/simulator'
-import { ConsensusModule } from '../src/raft.ts'
+import type { Part, RpcsOf, ServerView } from 'tools/simulator'
+import { ConsensusModule, type Peer } from '../src/raft.ts'
 
 /** Exposes the state from Figure 2 to the invariant checks. */
 class ConsensusModuleView implements ServerView {
@@ -46,7 +46,7 @@ export const part: Part<ConsensusModule> = {
   rpcs: {
     RequestVote: 'requestVote',
     AppendEntries: 'appendEntries',
-  },
+  } satisfies RpcsOf<Peer>,
   transport: 'calls',
   build: (dependencies) => new ConsensusModule(dependencies),
   view: (server) => new ConsensusModuleView(server),

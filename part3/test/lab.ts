@@ -1,8 +1,8 @@
 /**
  * The adapter between this part and the simulator, which knows nothing else about it.
  */
-import type { Part, ServerView } from 'tools/simulator'
-import { ConsensusModule } from '../src/raft.ts'
+import type { Part, RpcsOf, ServerView } from 'tools/simulator'
+import { ConsensusModule, type Peer } from '../src/raft.ts'
 import { FileStorage, MemoryStorage } from '../src/storage.ts'
 
 /** Exposes the state from Figure 2 to the invariant checks. */
@@ -47,7 +47,7 @@ export const part: Part<ConsensusModule> = {
   rpcs: {
     RequestVote: 'requestVote',
     AppendEntries: 'appendEntries',
-  },
+  } satisfies RpcsOf<Peer>,
   transport: 'stream',
   build: (dependencies) => new ConsensusModule(dependencies),
   view: (server) => new ConsensusModuleView(server),

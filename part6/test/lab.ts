@@ -7,22 +7,14 @@ import type {
   ClientEnvironment,
   Invariant,
   Part,
+  RpcsOf,
   ServerDependencies,
   ServerView,
 } from 'tools/simulator'
 import type { Asked, Consistency } from '../src/client.ts'
 import type { Read } from '../src/kv.ts'
-import type {
-  InstallSnapshotArgs,
-  ReadIndexArgs,
-  ReadIndexReply,
-} from '../src/messages.ts'
-import {
-  type AppendEntriesArgs,
-  ConsensusModule,
-  type ConsensusModuleOptions,
-  type RequestVoteArgs,
-} from '../src/raft.ts'
+import type { ReadIndexArgs, ReadIndexReply } from '../src/messages.ts'
+import { ConsensusModule, type ConsensusModuleOptions, type Peer } from '../src/raft.ts'
 import { MAX_DRIFT } from '../src/reads.ts'
 import { type Answer, KeyValueService } from '../src/service.ts'
 import { faultOf, type Request, type SessionLimits, toEntry } from '../src/sessions.ts'
@@ -114,18 +106,7 @@ export class KeyValueNode {
     this.consensus.trace(event, message, fields)
   }
 
-  requestVote(args: RequestVoteArgs) {
-    return this.consensus.requestVote(args)
-  }
-
-  appendEntries(args: AppendEntriesArgs) {
-    return this.consensus.appendEntries(args)
-  }
-
-  installSnapshot(args: InstallSnapshotArgs) {
-    return this.consensus.installSnapshot(args)
-  }
-
+  /** The other RPCs go straight to the ConsensusModule's method of the same name. */
   readIndex(args: ReadIndexArgs, onReply: (reply: ReadIndexReply) => void): void {
     this.consensus.onReadIndex(args, onReply)
   }
@@ -307,7 +288,7 @@ export const part: Part<KeyValueNode> = {
     AppendEntries: 'appendEntries',
     InstallSnapshot: 'installSnapshot',
     ReadIndex: 'readIndex',
-  },
+  } satisfies RpcsOf<Peer>,
   transport: 'stream',
   build: (dependencies) =>
     new KeyValueNode(dependencies, (options) => new ConsensusModule(options), {
@@ -315,6 +296,7 @@ export const part: Part<KeyValueNode> = {
       ...(dependencies.lease && { lease: true }),
     }),
   view: (server) => new NodeView(server),
+  consensus: (server) => server.consensus,
   submit: (server, command) => server.consensus.submit(command),
   takeSnapshot: (server) => server.consensus.takeSnapshot(),
   rules: [exactlyOnceInvariant],

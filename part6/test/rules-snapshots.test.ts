@@ -17,7 +17,7 @@ import {
   type RequestVoteReply,
 } from '../src/raft.ts'
 import { MemoryStorage } from '../src/storage.ts'
-import { TIMING } from './support/rules-setup.ts'
+import { fakePeer, TIMING } from './support/rules-setup.ts'
 
 /** The election timeout when `random` returns 0. */
 const TIMEOUT_MS = 150
@@ -45,13 +45,14 @@ function startServer(storage: MemoryStorage, minSnapshotLength = 0) {
   const applied: number[] = []
   const server = new ConsensusModule({
     id: 0,
-    peers: [1, 2].map((to) => ({
-      id: to,
-      requestVote: (args, reply) => votes.push({ to, args, reply }),
-      appendEntries: (args, reply) => appends.push({ to, args, reply }),
-      readIndex() {},
-      installSnapshot: (args, reply) => chunks.push({ to, args, reply }),
-    })),
+    peers: [1, 2].map((to) =>
+      fakePeer({
+        id: to,
+        requestVote: (args, reply) => votes.push({ to, args, reply }),
+        appendEntries: (args, reply) => appends.push({ to, args, reply }),
+        installSnapshot: (args, reply) => chunks.push({ to, args, reply }),
+      }),
+    ),
     clock,
     random: () => 0,
     timing: TIMING,

@@ -5,21 +5,19 @@ import { expect, test } from 'vitest'
 import type { Outcome } from '../src/messages.ts'
 import { ConsensusModule, type Peer } from '../src/raft.ts'
 import { MemoryStorage } from '../src/storage.ts'
-import { TIMING } from './support/rules-setup.ts'
+import { fakePeer, TIMING } from './support/rules-setup.ts'
 import { createMembers, noOpStateMachine } from './support/single-server.ts'
 
 const noop = () => {}
 
 /** Grants every vote and accepts every entry, but never starts an election. */
-const stubFollower = (id: number): Peer => ({
-  id,
-  preVote: ({ term }, onReply) => onReply({ term: term - 1, voteGranted: true }),
-  requestVote: ({ term }, onReply) => onReply({ term, voteGranted: true }),
-  appendEntries: ({ term }, onReply) => onReply({ term, success: true }),
-  readIndex: noop,
-  installSnapshot: noop,
-  timeoutNow: noop,
-})
+const stubFollower = (id: number): Peer =>
+  fakePeer({
+    id,
+    preVote: ({ term }, onReply) => onReply({ term: term - 1, voteGranted: true }),
+    requestVote: ({ term }, onReply) => onReply({ term, voteGranted: true }),
+    appendEntries: ({ term }, onReply) => onReply({ term, success: true }),
+  })
 
 const LEARNER_ID = 3
 

@@ -6,7 +6,7 @@ import type { Change } from '../src/changes.ts'
 import type { Outcome, Peer } from '../src/messages.ts'
 import { ConsensusModule } from '../src/raft.ts'
 import { MemoryStorage } from '../src/storage.ts'
-import { TIMING } from './support/rules-setup.ts'
+import { fakePeer, TIMING } from './support/rules-setup.ts'
 import { createMembers, noOpStateMachine } from './support/single-server.ts'
 
 /** Server 0 leads term 1. Followers accept requests until they crash or are wiped. */
@@ -18,7 +18,7 @@ function createCluster(size: number, roundTripMs = () => 2) {
     const reply = (send: () => void, ms = 1) => {
       if (!crashed.has(id)) clock.setTimeout(send, ms)
     }
-    return {
+    return fakePeer({
       id,
       preVote: ({ term }, onReply) =>
         reply(() => onReply({ term: term - 1, voteGranted: true })),
@@ -26,10 +26,7 @@ function createCluster(size: number, roundTripMs = () => 2) {
         reply(() => onReply({ term, voteGranted: true })),
       appendEntries: ({ term }, onReply) =>
         reply(() => onReply({ term, success: !wiped.has(id) }), roundTripMs()),
-      readIndex() {},
-      installSnapshot() {},
-      timeoutNow() {},
-    }
+    })
   }
   const leader = new ConsensusModule({
     id: 0,

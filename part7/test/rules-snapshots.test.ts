@@ -17,7 +17,7 @@ import {
   type RequestVoteReply,
 } from '../src/raft.ts'
 import { MemoryStorage } from '../src/storage.ts'
-import { TIMING } from './support/rules-setup.ts'
+import { fakePeer, TIMING } from './support/rules-setup.ts'
 import { createMembers } from './support/single-server.ts'
 
 /** The election timeout when `random` returns 0. */
@@ -53,16 +53,16 @@ function startServer(storage: MemoryStorage, minSnapshotLength = 0) {
     id: 0,
     members: createMembers(3),
     connect: (others) =>
-      others.map(({ id: to }) => ({
-        id: to,
-        // Every peer grants pre-votes.
-        preVote: ({ term }, reply) => reply({ term: term - 1, voteGranted: true }),
-        requestVote: (args, reply) => votes.push({ to, args, reply }),
-        appendEntries: (args, reply) => appends.push({ to, args, reply }),
-        readIndex() {},
-        installSnapshot: (args, reply) => chunks.push({ to, args, reply }),
-        timeoutNow() {},
-      })),
+      others.map(({ id: to }) =>
+        fakePeer({
+          id: to,
+          // Every peer grants pre-votes.
+          preVote: ({ term }, reply) => reply({ term: term - 1, voteGranted: true }),
+          requestVote: (args, reply) => votes.push({ to, args, reply }),
+          appendEntries: (args, reply) => appends.push({ to, args, reply }),
+          installSnapshot: (args, reply) => chunks.push({ to, args, reply }),
+        }),
+      ),
     clock,
     random: () => 0,
     timing: TIMING,

@@ -28,7 +28,8 @@ export class TrueState {
     const build: Part['lab']['build'] = (dependencies) => {
       const server = part.lab.build(dependencies)
       for (const name of Object.values(part.lab.rpcs)) {
-        const handle = Reflect.get(server, name).bind(server)
+        const owner = name in server ? server : (part.lab.consensus?.(server) ?? server)
+        const handle = Reflect.get(owner, name).bind(owner)
         Reflect.set(server, name, (...args: unknown[]) =>
           this.isDeaf ? null : handle(...args),
         )

@@ -7,6 +7,7 @@ import { ConsensusModule } from '../../part6/src/raft.ts'
 import { KeyValueService } from '../../part6/src/service.ts'
 import { toCommand } from '../../part6/src/sessions.ts'
 import { FileStorage, type SnapshotReader } from '../../part6/src/storage.ts'
+import { part } from '../../part6/test/lab.ts'
 import { silentLogger } from '../src/simulator/index.ts'
 
 const VALUE_BYTES = 100
@@ -38,10 +39,10 @@ export class InProcessServer {
       clock: realClock,
       consensus: () => this.consensus,
     })
-    const leader = { id: 0, requestVote() {}, appendEntries() {}, readIndex() {} }
+    const stubs = Object.values(part.rpcs).map((name) => [name, () => {}])
     this.consensus = new ConsensusModule({
       id: 1,
-      peers: isLeader ? [] : [{ ...leader, installSnapshot() {} }],
+      peers: isLeader ? [] : [{ id: 0, ...Object.fromEntries(stubs) }],
       clock: realClock,
       random: Math.random,
       logger: silentLogger,

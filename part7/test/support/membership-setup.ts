@@ -23,7 +23,7 @@ import {
   type RequestVoteReply,
 } from '../../src/raft.ts'
 import { MemoryStorage } from '../../src/storage.ts'
-import { addedFields, TIMING } from './rules-setup.ts'
+import { addedFields, fakePeer, TIMING } from './rules-setup.ts'
 import { noOpStateMachine } from './single-server.ts'
 
 /** The election timeout when `random` returns 0. */
@@ -63,15 +63,15 @@ export function oneServerOf(
   const appends: SentRequest<AppendEntriesArgs, AppendEntriesReply>[] = []
   const chunks: SentRequest<InstallSnapshotArgs, InstallSnapshotReply>[] = []
   const timeoutNows: SentRequest<TimeoutNowArgs, TimeoutNowReply>[] = []
-  const createPeer = ({ id: to }: Member): Peer => ({
-    id: to,
-    preVote: (args, reply) => preVotes.push({ to, args, reply }),
-    requestVote: (args, reply) => votes.push({ to, args, reply }),
-    appendEntries: (args, reply) => appends.push({ to, args, reply }),
-    installSnapshot: (args, reply) => chunks.push({ to, args, reply }),
-    timeoutNow: (args, reply) => timeoutNows.push({ to, args, reply }),
-    readIndex: () => {},
-  })
+  const createPeer = ({ id: to }: Member): Peer =>
+    fakePeer({
+      id: to,
+      preVote: (args, reply) => preVotes.push({ to, args, reply }),
+      requestVote: (args, reply) => votes.push({ to, args, reply }),
+      appendEntries: (args, reply) => appends.push({ to, args, reply }),
+      installSnapshot: (args, reply) => chunks.push({ to, args, reply }),
+      timeoutNow: (args, reply) => timeoutNows.push({ to, args, reply }),
+    })
   const server = new ConsensusModule({
     id: 0,
     members: ids.map(member),

@@ -149,8 +149,9 @@ export class SimulatedProcess {
       return false
     }
     this.identityCheck.noteRequest(header, args)
-    const handler = Reflect.get(this.node, part.rpcs[method] as string)
-    const reply = handler.call(this.node, args, onReply)
+    const name = part.rpcs[method] as string
+    const owner = name in this.node ? this.node : this.node.consensus
+    const reply = Reflect.get(owner, name).call(owner, args, onReply)
     if (reply) onReply(reply)
     return true
   }

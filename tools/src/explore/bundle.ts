@@ -19,6 +19,7 @@ const DEFINE_REQUIRE =
 export async function compileWorker(
   name: 'worker' | 'model-check-worker',
 ): Promise<string> {
+  const cacheDir = cacheFolder('explore')
   const { outputFiles } = await esbuild.build({
     entryPoints: [join(ROOT, 'tools/src/explore', `${name}.ts`)],
     bundle: true,
@@ -26,16 +27,24 @@ export async function compileWorker(
     format: 'esm',
     platform: 'node',
     target: 'node20',
+    sourcemap: 'external',
+    sourcesContent: false,
+    // Nothing is written there. This only makes the map's paths relative to the cache.
+    outfile: join(cacheDir, `${name}.mjs`),
     // Packages are bundled too, since the cache may be outside the checkout.
     banner: { js: DEFINE_REQUIRE },
   })
-  const [output] = outputFiles
-  if (!output) throw new Error('esbuild produced no output for the worker')
-  const cacheDir = cacheFolder('explore')
+  const [sourceMap, output] = outputFiles
+  if (!sourceMap || !output) throw new Error('esbuild produced no output for the worker')
   // The hash in the name lets different versions of the explorer run side by side.
   const file = join(cacheDir, `${name}-${output.hash.replaceAll(/\W/g, '')}.mjs`)
   mkdirSync(cacheDir, { recursive: true })
-  writeFileSync(`${file}.${process.pid}`, output.contents)
-  renameWithRetries(`${file}.${process.pid}`, file)
+  publish(`${file}.map`, sourceMap.contents)
+  publish(file, output.contents)
   return pathToFileURL(file).href
+}
+
+function publish(file: string, contents: Uint8Array): void {
+  writeFileSync(`${file}.${process.pid}`, contents)
+  renameWithRetries(`${file}.${process.pid}`, file)
 }

@@ -9,7 +9,9 @@ import {
   recheck,
   search,
 } from '../model-check/task.ts'
+import type { Part } from '../simulator/index.ts'
 import { loadPart } from './load.ts'
+import { explainSetupError } from './setup-error.ts'
 
 export interface ModelCheckJob {
   /** The compiled part. */
@@ -28,16 +30,14 @@ const post = (message: ModelCheckMessage) => parentPort?.postMessage(message)
 
 muteConsole((mutedCall) => post({ mutedCall }))
 const { code, task } = workerData as ModelCheckJob
+let part: Part | undefined
 try {
-  const report = search(
-    await loadPart(code),
-    task,
-    (progress) => post({ progress }),
-    code,
-  )
+  part = await loadPart(code)
+  const report = search(part, task, (progress) => post({ progress }), code)
   // The extra line bypasses the module cache.
   post({ report: recheck(await loadPart(`${code}\n`), report) })
-} catch (error) {
+} catch (thrown) {
+  const error = part ? explainSetupError(part, thrown) : thrown
   // Send a string, because only an error's message survives the thread boundary.
   post({ problem: error instanceof Error ? error.message : String(error) })
 }

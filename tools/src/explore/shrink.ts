@@ -2,6 +2,7 @@ import { fitFaultToCluster } from '../simulator/faults/index.ts'
 import type { Part } from '../simulator/index.ts'
 import { runSchedule, type Violation } from './run.ts'
 import type { ClientPlan, Schedule, ScheduledFault } from './schedule.ts'
+import { explainSetupError } from './setup-error.ts'
 
 export interface ShrinkResult {
   readonly schedule: Schedule
@@ -31,7 +32,9 @@ export async function shrink(
   maxEvents = MAX_EVENTS,
 ): Promise<ShrinkResult> {
   const shrinker = new Shrinker(part, schedule, violation, maxEvents)
-  await shrinker.run()
+  await shrinker.run().catch((error) => {
+    throw explainSetupError(part, error)
+  })
   const { best, tries } = shrinker
   return { schedule: best, violation: shrinker.violation, tries }
 }

@@ -1,4 +1,4 @@
-import { isSystemError } from '../cli/exit.ts'
+import { isSystemError, UsageError } from '../cli/exit.ts'
 import { type MutedCall, muteConsole } from '../cli/mute-console.ts'
 import { countAborts } from '../diagnose/guard.ts'
 import { releaseConsole, sendConsoleToStderr } from '../diagnose/learner-log.ts'
@@ -8,6 +8,7 @@ import { generateSchedule } from './generate.ts'
 import { loadPart } from './load.ts'
 import { runSchedule, type Violation, watchUncaughtErrors } from './run.ts'
 import type { GeneratorOptions, Schedule } from './schedule.ts'
+import { explainSetupError } from './setup-error.ts'
 import { reusingTempDirectories } from './wal-scenario.ts'
 
 /** A range of seeds for one worker to run. */
@@ -25,7 +26,7 @@ export interface Batch {
   readonly at: Float64Array
 }
 
-/** An error in the host system, which is not the part's fault. */
+/** An error in the host system or the test setup, which is not the servers' fault. */
 export interface SystemFailure {
   readonly problem: string
 }
@@ -65,6 +66,8 @@ export default async function runBatch(batch: Batch): Promise<Tally | SystemFail
   } catch (error) {
     // Send a string, because only an error's message survives the thread boundary.
     if (isSystemError(error)) return { problem: `system error: ${error.message}` }
+    const explained = cachedPart && explainSetupError(cachedPart.part, error)
+    if (explained instanceof UsageError) return { problem: explained.message }
     throw error
   } finally {
     releaseConsole()

@@ -4,6 +4,7 @@
  * only record what is sent to them.
  */
 
+import { handleRequest } from '../simulator/handlers.ts'
 import { PowerFailure } from '../simulator/machine.ts'
 import { deepCopy } from '../simulator/network.ts'
 import type { Disk, Part, Server, ServerDependencies } from '../simulator/part.ts'
@@ -140,11 +141,18 @@ export class Incarnation {
       onReply?.(args)
       return
     }
-    const handlers = this.server as unknown as Record<string, Handler>
-    const reply = handlers[this.context.part.rpcs[method] ?? '']?.(args)
-    // Don't reply to a caller that has crashed and forgotten its request.
-    if (!reply || !onReply) return
-    this.send({ ...message, kind: 'reply', from: to, to: from, args: reply }, `${name}`)
+    const reply = (result: unknown): void => {
+      // Don't reply to a caller that has crashed and forgotten its request.
+      if (!result || !onReply) return
+      const response = {
+        kind: 'reply',
+        from: to,
+        to: from,
+        args: result,
+      } as ModelMessage
+      this.send({ ...message, ...response }, `${name}`)
+    }
+    reply(handleRequest(this.context.part, this.server, method, args, reply))
   }
 
   /** @param discriminator distinguishes messages that have the same contents. */
@@ -228,8 +236,6 @@ export class Incarnation {
     }
   }
 }
-
-type Handler = (args: unknown) => Rpc['args'] | null
 
 function deepFreeze<T>(value: T): T {
   if (typeof value !== 'object' || value === null) return value

@@ -196,7 +196,7 @@ export class MachineRun {
   /** Reports a store's violation as an invariant does, so that the log shows its entry. */
   private createReporter(): Invariant {
     const applied = (): undefined => {
-      if (this.violation) throw this.violation
+      if (this.violation) throw asViolation(this.violation)
     }
     const text = 'the machine passes its checks'
     return {

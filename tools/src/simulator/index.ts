@@ -16,6 +16,7 @@ export type {
   ClientEnvironment,
   MembershipChangeRequest,
   Part,
+  RpcsOf,
   ServerDependencies,
 } from './part.ts'
 export { type Random, randomStreams } from './random.ts'

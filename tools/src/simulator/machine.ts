@@ -34,6 +34,7 @@ export class Machine {
   private readonly globalClock: Clock
   private readonly afterEvent: () => void
   private readonly onPowerFailure: () => void
+  private readonly explain: (error: unknown) => unknown
 
   constructor(options: {
     readonly clock: Clock
@@ -41,8 +42,11 @@ export class Machine {
     readonly afterEvent: () => void
     readonly onPowerFailure: () => void
     readonly describe?: () => Partial<TestLogLine>
+    /** May replace what an event threw with a more helpful error. */
+    readonly explain?: (error: unknown) => unknown
   }) {
     this.describe = options.describe ?? (() => ({}))
+    this.explain = options.explain ?? ((error) => error)
     this.globalClock = options.clock
     this.afterEvent = options.afterEvent
     this.onPowerFailure = options.onPowerFailure
@@ -100,7 +104,7 @@ export class Machine {
   private blamedFor(error: unknown): unknown {
     const { server } = this.describe()
     const { handling } = this
-    return asException(error, {
+    return asException(this.explain(error), {
       ...(server !== undefined && { server }),
       ...(handling && { handling }),
     })

@@ -22,6 +22,8 @@ export interface Part<S extends Server = Server> {
   /** Creates a server. It does nothing until `start` is called. */
   readonly build: (dependencies: ServerDependencies) => S
   view(server: S): ServerView
+  /** The Raft module inside a server. It gets the RPCs that the server doesn't handle. */
+  consensus?(server: S): object
   /** For parts that accept commands. @returns the entry's index, or null. */
   submit?(server: S, command: string): number | null
   /** For parts with snapshots: starts one if anything has changed since the last. */
@@ -36,6 +38,13 @@ export interface Part<S extends Server = Server> {
   readonly storage?: StorageAdapter
   /** The part's own invariants, checked along with the simulator's. */
   readonly rules?: readonly Invariant[]
+}
+
+/** The `rpcs` for a part's `Peer`, so that the type checker names any that is missing. */
+export type RpcsOf<Peer> = {
+  readonly [Name in keyof Peer & string as Peer[Name] extends CallableFunction
+    ? Capitalize<Name>
+    : never]: Name
 }
 
 /** The methods that every part's server has. */

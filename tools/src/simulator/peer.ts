@@ -11,6 +11,28 @@ type Caller = Pick<RpcRouter, 'call'>
 
 const peerClasses = new WeakMap<Part['rpcs'], PeerClass>()
 
+/** The last property that some code looked for on a peer, and didn't find. */
+let lastMissing: string | null = null
+
+/** Sits above every peer's prototype, so that only a failed lookup reaches it. */
+const missingPropertyRecorder = new Proxy(
+  {},
+  {
+    get(target, key, peer) {
+      if (typeof key === 'string' && !(key in target)) lastMissing = key
+      return Reflect.get(target, key, peer)
+    },
+  },
+)
+
+/** If this error comes from calling a method that peers don't have, returns its name. */
+export function missingPeerMethod(error: unknown): string | null {
+  const isBadCall =
+    error instanceof TypeError &&
+    error.message.includes(`.${lastMissing} is not a function`)
+  return isBadCall ? lastMissing : null
+}
+
 /**
  * Returns the class shared by all peers of a part. Adding the methods to each instance
  * instead would slow down every call.
@@ -43,5 +65,6 @@ function createPeerClass(rpcs: Part['rpcs']): PeerClass {
     }
     Object.defineProperty(Peer.prototype, name, { value: stub })
   }
+  Object.setPrototypeOf(Peer.prototype, missingPropertyRecorder)
   return Peer
 }

@@ -303,7 +303,7 @@ test('a candidate that is ignored for the sake of a leader is logged', () => {
   })
   simulation.startAll()
   simulation.advance(600)
-  const leader = simulation.server(simulation.leader() ?? -1)
+  const leader = simulation.server(simulation.leader() ?? -1).consensus
   const args = {
     term: 9,
     candidateId: 7,
