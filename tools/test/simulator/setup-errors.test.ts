@@ -1,7 +1,8 @@
 /** A bug in an invariant or in test/lab.ts must not be blamed on the servers. */
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { part as part3 } from '../../../part3/test/lab.ts'
 import { part as part4 } from '../../../part4/test/lab.ts'
+import { runSchedule } from '../../src/explore/run.ts'
 import { checkAgainstProto } from '../../src/harness/proto-check.ts'
 import { ModelChecker } from '../../src/model-check/search.ts'
 import { evidenceOf } from '../../src/simulator/evidence.ts'
@@ -36,7 +37,7 @@ function failureOf(part: object, act = (_simulation: Simulation) => {}): Error {
 
 function withInvariant(watch: () => unknown, part: object = part3): Part {
   const invariant = { name: 'Mine', text: '', section: '', ofLogs: false, watch }
-  return { ...part, rules: [invariant as Invariant] } as Part
+  return { ...(part as Part), rules: [invariant as Invariant] }
 }
 
 function slip(): never {
@@ -92,6 +93,16 @@ test('an RPC that test/lab.ts leaves out, or that has no handler, is named', () 
   expect(String(failureOf({ ...part4, rpcs }, send))).toMatch(
     /^SetupError: .* the method add handles the RPC Add, but the server has no such/,
   )
+})
+
+test('a setup error ends a search, but in the grader it only fails the run', async () => {
+  const part = { ...part3, rpcs: {} } as Part
+  const schedule = { seed: 1, servers: 3, durationMs: 500, timeouts: 0, file: null }
+  const run = () => runSchedule(part, { ...schedule, faults: [], commandsAtMs: [] })
+  await expect(run()).rejects.toThrow('test/lab.ts')
+  onTestFinished(() => void vi.unstubAllEnvs())
+  vi.stubEnv('RAFT_GRADE_SECONDS', '10')
+  expect((await run()).violation?.invariant).toBe('No Exceptions')
 })
 
 test('a field that raft.proto lacks is named, even inside an entry', () => {
