@@ -17,6 +17,7 @@ export type {
   ClientEnvironment,
   MembershipChangeRequest,
   Part,
+  RpcsOf,
   ServerDependencies,
 } from './part.ts'
 export { type Random, randomStreams } from './random.ts'
