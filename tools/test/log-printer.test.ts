@@ -134,13 +134,14 @@ test.each([
   [null, 'no-op'],
   ['3.1'.padEnd(2000, '.'), '3.1… (2,000 characters)'],
   [`{"op":"put","value":"${'x'.repeat(50)}"}`, 'put "x… (50 characters)"'],
+  ['{"op":"add","key":"x","by":5,"session":[1,1,0],"elapsed":3}', 'add x by=5'],
   ['set x 100000000000000', 'set x 100000000000000'],
 ])('the command %s reads %s', (command, text) => {
   expect(describeCommand(command)).toBe(text)
 })
 
 test('any operation can be described on one line', () => {
-  const fields = fc.dictionary(fc.constantFrom('key', 'value', 'if'), fc.jsonValue())
+  const fields = fc.dictionary(fc.constantFrom('key', 'value', 'if', 'a\nb'), fc.jsonValue())
   const property = fc.property(
     fc.string({ unit: 'binary-ascii' }),
     fields,

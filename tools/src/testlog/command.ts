@@ -45,11 +45,21 @@ export function parseOperation(command: unknown): Record<string, unknown> | null
   }
 }
 
+/** Any other field is one that a reader has added. */
+const OUR_FIELDS = new Set([
+  ...['op', 'key', 'prefix', 'value', 'if'],
+  ...['limit', 'client', 'session', 'elapsed'],
+])
+
 export function describeOperation(operation: Readonly<Record<string, unknown>>): string {
   const { op, prefix, key = prefix, value, if: condition } = operation
   let text = quoteIfNeeded(op)
   if (key !== undefined) text += ` ${quoteIfNeeded(key)}`
   if (value !== undefined) text += ` ${quote(value)}`
+  for (const name in operation) {
+    const field = OUR_FIELDS.has(name) ? undefined : operation[name]
+    if (field !== undefined) text += ` ${quoteIfNeeded(name)}=${quote(field)}`
+  }
   return condition === undefined ? text : `${text} ${describeCondition(condition)}`
 }
 

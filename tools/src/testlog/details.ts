@@ -68,8 +68,8 @@ const OWN_FIELDS: Readonly<Record<KnownEvent, readonly string[]>> = {
   start: [],
   vote: [],
   progress: ['peer', 'matchIndex', 'nextIndex'],
-  invoke: ['f', 'key', 'value', 'if', 'stale'],
-  return: ['f', 'key', 'value', 'if', 'stale', 'outcome', 'answer'],
+  invoke: ['f', 'key', 'value', 'args', 'if', 'stale'],
+  return: ['f', 'key', 'value', 'args', 'if', 'stale', 'outcome', 'answer'],
   snapshot: ['index', 'snapshot'],
 }
 
@@ -87,8 +87,14 @@ export function allDetails(line: TestLogLine): string {
   if (!isKnownEvent(line.event)) return addedDetails(line)
   if (line.event === 'test-step') return withAdded(describeStep(stepOf(line)), line)
   if (line.event === 'invoke' || line.event === 'return') {
-    const { f: _f, key: _key, outcome: _outcome, ...rest } = eventSpecificFields(line)
-    return describeFields(rest)
+    const {
+      f: _f,
+      key: _key,
+      outcome: _outcome,
+      args,
+      ...rest
+    } = eventSpecificFields(line)
+    return describeFields({ ...Object(args), ...rest })
   }
   return withAdded(describeFields(line.rpc?.args ?? line.state ?? {}), line)
 }
@@ -112,7 +118,10 @@ export function describeSkip({
 function describeChange(line: TestLogLine, before: State): string {
   const { event, rpc, state } = line
   if (event === 'test-step') return describeStep(stepOf(line))
-  if (event === 'return') return describeResult(eventSpecificFields(line).answer)
+  if (event === 'return') {
+    const { answer } = eventSpecificFields(line)
+    return describeResult(Object(answer).result ?? answer)
+  }
   if (event === 'submit') return describeSession(parseOperation(line.command))
   // The line that sent a lost message has its fields.
   if (rpc) return event === 'drop' ? '' : describeRpc(rpc, line.term)

@@ -18,15 +18,20 @@ export function operationPhrases(fields: Fields): Phrases {
     value,
     if: condition,
     stale,
+    args,
     answer,
-    ...rest
+    ...others
   } = fields
+  const rest = { ...Object(args), ...others }
   const request = [
     value != null && quote(value),
     condition != null && describeCondition(condition),
   ]
     .filter(Boolean)
     .join(' ')
+  // Only its specification knows what the fields of such a result mean.
+  const { kind, ...result } = Object(Object(answer).result)
+  if (kind !== undefined) return [[request, `${kind}`], { ...rest, ...result }]
   const {
     value: read,
     held,

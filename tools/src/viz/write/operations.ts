@@ -102,8 +102,13 @@ export class OperationSpans {
 
 function describeReturn(line: RunEvent): { text: string; request: string } {
   const { value, answer } = line as { value?: unknown; answer?: { value?: unknown } }
-  const { f: op, key, if: condition } = line as RunEvent & { if?: unknown }
-  const operation = clip(describeOperation({ op, key, value, if: condition }))
+  const {
+    f: op,
+    key,
+    if: condition,
+    args,
+  } = line as RunEvent & { if?: unknown; args?: object }
+  const operation = clip(describeOperation({ ...args, op, key, value, if: condition }))
   // Unless it says so, a read that asked for this looks like a bug.
   const request = 'stale' in line ? `${operation} (stale allowed)` : operation
   const isRead = op === 'get' && answer?.value !== undefined
