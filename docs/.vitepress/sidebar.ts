@@ -22,6 +22,7 @@ export const CHAPTERS: Page[] = [
   { text: 'Part 6: Snapshots', link: '/part6' },
   { text: 'Part 7: Membership changes', link: '/part7' },
   { text: 'Your own state machine', link: '/own-machine' },
+  { text: 'Extend it', link: '/extend' },
   { text: 'Raft in production', link: '/production' },
 ]
 
