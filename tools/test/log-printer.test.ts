@@ -141,7 +141,10 @@ test.each([
 })
 
 test('any operation can be described on one line', () => {
-  const fields = fc.dictionary(fc.constantFrom('key', 'value', 'if', 'a\nb'), fc.jsonValue())
+  const fields = fc.dictionary(
+    fc.constantFrom('key', 'value', 'if', 'a\nb'),
+    fc.jsonValue(),
+  )
   const property = fc.property(
     fc.string({ unit: 'binary-ascii' }),
     fields,

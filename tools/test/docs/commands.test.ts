@@ -43,7 +43,7 @@ for (const file of markdownFiles(ROOT)) {
         // Readers don't see the exit code in the marker.
         if (step.changes.length > 0 && exitCode !== 0)
           expect(step.output.join('\n'), `${location} must quote its failure`).toMatch(
-            /FAIL|fails:|Error|Violation|violated/,
+            /FAIL|fails:|1 failed|Error|Violation|violated/,
           )
       }
     } finally {
