@@ -8,6 +8,7 @@ import {
 import { addedDetails } from '../testlog/details.ts'
 import { isKnownEvent, type State, type TestLogLine } from '../testlog/event.ts'
 import { prettyLine, STEP_COLUMN } from '../testlog/pretty.ts'
+import { type AnsweredRequest, RequestIndex } from '../testlog/requests.ts'
 import { instanceLabel, isTestSource, stepOf } from '../testlog/step.ts'
 import { FloodLimit } from './flood-limit.ts'
 import { Fold } from './fold.ts'
@@ -109,6 +110,9 @@ class TestPrinter {
   private readonly states = new Map<string, State>()
   /** By index: the membership change in the entry that a leader last appended there. */
   private readonly changes = new Map<number | undefined, string>()
+  private readonly requests = new RequestIndex()
+  /** Lines are printed late, when other requests have followed. */
+  private readonly answered = new WeakMap<TestLogLine, AnsweredRequest>()
   private fold = new Fold()
   private readonly counts = { routine: 0, client: 0, detail: 0, news: 0 }
 
@@ -126,6 +130,8 @@ class TestPrinter {
   }
 
   add(line: TestLogLine): void {
+    const request = this.requests.add(line)
+    if (request) this.answered.set(line, request)
     if (this.mode === 'verbose') {
       this.print(line, true)
       return
@@ -194,6 +200,7 @@ class TestPrinter {
     return prettyLine(line, {
       startTime: this.start.event === 'test-start' ? this.start.time : 0,
       color: useColor,
+      request: this.answered.get(line),
       change: line.event === 'apply' ? this.changes.get(index) : this.changeIn(line),
       before:
         this.mode === 'verbose' ? undefined : (this.states.get(authorOf(line)) ?? {}),

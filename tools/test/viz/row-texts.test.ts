@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { seeded } from '../../src/harness/seeded.ts'
+import { describeAnswered, RequestIndex } from '../../src/testlog/requests.ts'
 import { PackedStrings } from '../../src/viz/page/string-table.ts'
 import type { RunEvent } from '../../src/viz/shared/event.ts'
 import { Column, EncodedTextColumn } from '../../src/viz/write/columns.ts'
@@ -52,16 +53,24 @@ test('a text column keeps more strings than it remembers, and stores a run once'
   expect(column.texts.lengths.length).toBe(1 + texts.length)
 })
 
-test('a row has the same texts whatever came before it', () => {
+test('a row has the same texts whether or not they were cached', () => {
   const context = { changeAt: () => null, tellsSaved: false }
   const property = fc.property(fc.array(rows, { minLength: 100 }), (inputRows) => {
     const texts = new RowTexts(true, context.changeAt)
     const { short, gist, message, state: states } = texts
+    const requests = new RequestIndex()
     const expected = inputRows.map(({ prefix, state, ...rest }) => {
       const event: RunEvent = { time: 0, test: '', ...rest }
       texts.add(event, prefix, state)
       const label = prefix + shortLabel(event, context)
-      return [label, summarizeEvent(event), prefix + event.msg, JSON.stringify(state)]
+      const request = requests.add(event)
+      const gist = [summarizeEvent(event), request && describeAnswered(request)]
+      return [
+        label,
+        gist.filter(Boolean).join(', '),
+        prefix + event.msg,
+        JSON.stringify(state),
+      ]
     })
     const columns = [short, gist, message, states].map(readBack)
     const actual = inputRows.map((_, row) => columns.map((column) => column[row]))

@@ -1,4 +1,9 @@
 import { readableMessage } from '../../testlog/command.ts'
+import {
+  type AnsweredRequest,
+  describeAnswered,
+  RequestIndex,
+} from '../../testlog/requests.ts'
 import type { Rpc, RunEvent, State } from '../shared/event.ts'
 import { EncodedTextColumn } from './columns.ts'
 import { type MembershipChangeLookup, summarizeEvent } from './event-summary.ts'
@@ -10,6 +15,8 @@ import { shortLabel } from './short-labels.ts'
 interface CachedRpc {
   readonly method: string
   readonly args: Fields
+  /** For a reply: which request it answers. */
+  readonly answers: string
   readonly gist: number
   /** It depends on the term of the server that sends or receives the message. */
   detail: { term: number | undefined; number: number } | null
@@ -32,6 +39,7 @@ export class RowTexts {
   readonly state = new EncodedTextColumn()
   private readonly useShortLabels: boolean
   private readonly context: { changeAt: MembershipChangeLookup; tellsSaved: boolean }
+  private readonly requests = new RequestIndex()
   private lastRequest: CachedRpc | null = null
   private lastReply: CachedRpc | null = null
   private readonly recentStates: { fields: Fields; number: number }[] = []
@@ -64,14 +72,16 @@ export class RowTexts {
       kind === 'start' || (kind === 'persist' && event.index !== undefined)
     this.state.numbers.push(state ? this.stateNumber(state) : 0)
     const rpc = kind === 'send' || kind === 'receive' ? event.rpc : undefined
+    // A reader's guess at a reply's request must not be shown as a fact.
+    const request = rpc && !event.isGuess ? this.requests.add(event) : undefined
     if (rpc && prefix === '' && event.reason === undefined) {
-      this.addRpc(event, rpc, kind === 'send' ? 2 * rpc.to : 2 * rpc.from + 1)
+      this.addRpc(event, rpc, kind === 'send' ? 2 * rpc.to : 2 * rpc.from + 1, request)
       return
     }
     const label = this.label(event, prefix)
     this.short.push(label)
     this.detail.push(this.detailAfter(label, event))
-    this.gist.push(summarizeEvent(event, context.changeAt))
+    this.gist.push(this.gistOf(event, request ? describeAnswered(request) : ''))
     this.message.push(prefix + readableMessage(event, change))
   }
 
@@ -80,14 +90,24 @@ export class RowTexts {
     return label === null ? '' : prefix + label
   }
 
+  private gistOf(event: RunEvent, answers: string): string {
+    const summary = summarizeEvent(event, this.context.changeAt)
+    return summary && answers ? `${summary}, ${answers}` : summary || answers
+  }
+
   private detailAfter(label: string, event: RunEvent): string {
     const detail = label && shortDetail(event, this.context.changeAt)
     const isRepeat = detail === '' || label === detail || label.endsWith(`: ${detail}`)
     return isRepeat ? '' : detail
   }
 
-  private addRpc(event: RunEvent, rpc: Rpc, link: number): void {
-    const cached = this.cachedRpc(event, rpc)
+  private addRpc(
+    event: RunEvent,
+    rpc: Rpc,
+    link: number,
+    request?: AnsweredRequest,
+  ): void {
+    const cached = this.cachedRpc(event, rpc, request ? describeAnswered(request) : '')
     const { gist, rows } = cached
     const { msg, term } = event
     let row = rows.get(link)
@@ -99,8 +119,8 @@ export class RowTexts {
     // A client's column is narrow, and its operation is a few rows up.
     const hasDetail = row.short !== 0 && event.server !== undefined
     if (hasDetail && (!cached.detail || cached.detail.term !== term)) {
-      const number = this.detail.numberOf(shortDetail(event, this.context.changeAt))
-      cached.detail = { term, number }
+      const detail = shortDetail(event, this.context.changeAt, request)
+      cached.detail = { term, number: this.detail.numberOf(detail) }
     }
     this.short.numbers.push(row.short)
     this.detail.numbers.push((hasDetail && cached.detail?.number) || 0)
@@ -108,13 +128,19 @@ export class RowTexts {
     this.message.numbers.push(row.message)
   }
 
-  private cachedRpc(event: RunEvent, { kind, method, args }: Rpc): CachedRpc {
+  private cachedRpc(
+    event: RunEvent,
+    { kind, method, args }: Rpc,
+    answers: string,
+  ): CachedRpc {
     const last = kind === 'request' ? this.lastRequest : this.lastReply
-    if (last?.method === method && last.args.matches(args)) return last
-    const gist = this.gist.numberOf(summarizeEvent(event, this.context.changeAt))
+    if (last?.method === method && last.answers === answers && last.args.matches(args))
+      return last
+    const gist = this.gist.numberOf(this.gistOf(event, answers))
     const cached = {
       method,
       args: new Fields(args),
+      answers,
       gist,
       detail: null,
       rows: new Map(),

@@ -1,0 +1,104 @@
+/** Tells which request a reply answers, since a reply's own fields don't say. */
+import { describeOperation, operationIn } from './command.ts'
+import type { Rpc, TestLogLine } from './event.ts'
+import { rpcFamily } from './rpc.ts'
+
+/** Bounds the memory for a long log. A reply to a much older request gets no text. */
+const MAX_REQUESTS = 10_000
+const MAX_NAME_LENGTH = 40
+
+export interface AnsweredRequest {
+  /** Such as "entries 4–5", "heartbeat" or "put x". */
+  readonly name: string
+  /** For AppendEntries: the entry that the consistency check looked for. */
+  readonly prevLogIndex?: number | undefined
+  readonly prevLogTerm?: number | undefined
+  /** How long before the reply it was sent, if its contents may not identify it. */
+  readonly ageMs?: number
+}
+
+interface SeenRequest {
+  readonly link: string
+  readonly contents: AnsweredRequest | null
+  /** Undefined if the log has only its arrival. */
+  readonly sentAt: number | undefined
+}
+
+export class RequestIndex {
+  /** By link and RPC ID, in two generations. */
+  private recent = new Map<string, SeenRequest>()
+  private older = new Map<string, SeenRequest>()
+  private readonly latestByLink = new Map<string, SeenRequest>()
+
+  /** Pass every line, in order. @returns the request, if the line has a reply to one. */
+  add({ event, rpc, time }: TestLogLine): AnsweredRequest | undefined {
+    if (!rpc || (event !== 'send' && event !== 'receive')) return undefined
+    const { id, kind, method, from, to } = rpc
+    const link = kind === 'reply' ? `${to} ${from} ${method}` : `${from} ${to} ${method}`
+    const key = `${link} ${id}`
+    const request = this.recent.get(key) ?? this.older.get(key)
+    if (kind === 'reply') return request && this.identify(request, time)
+    if (event === 'send' || request?.sentAt === undefined) {
+      const sentAt = event === 'send' ? time : undefined
+      this.remember(key, { link, contents: contentsOf(rpc), sentAt })
+    }
+    return undefined
+  }
+
+  private remember(key: string, request: SeenRequest): void {
+    if (this.recent.size >= MAX_REQUESTS) {
+      this.older = this.recent
+      this.recent = new Map()
+    }
+    if (this.latestByLink.size >= MAX_REQUESTS) this.latestByLink.clear()
+    this.recent.set(key, request)
+    this.latestByLink.set(request.link, request)
+  }
+
+  /** A later request on the same link may look the same, as heartbeats and retries do. */
+  private identify(request: SeenRequest, time: number): AnsweredRequest | undefined {
+    const { link, contents, sentAt } = request
+    const isLatest = this.latestByLink.get(link) === request
+    if (sentAt === undefined || (contents && isLatest)) return contents ?? undefined
+    return { name: 'request', ...contents, ageMs: Math.round(time - sentAt) }
+  }
+}
+
+/** Such as "for entries 4–5 after 3@t1, sent 80 ms ago". */
+export function describeAnswered(request: AnsweredRequest): string {
+  const { name, prevLogIndex, prevLogTerm, ageMs } = request
+  const term = prevLogTerm === undefined ? '' : `@t${prevLogTerm}`
+  const after = prevLogIndex ? ` after ${prevLogIndex}${term}` : ''
+  return `for ${name}${after}${ageMs === undefined ? '' : `, sent ${ageMs} ms ago`}`
+}
+
+/** Null if nothing in the request sets it apart. */
+function contentsOf({ method, args }: Rpc): AnsweredRequest | null {
+  const operation = operationIn(args)
+  if (operation) {
+    const { op, key, prefix } = operation
+    return named(describeOperation({ op, key, prefix }))
+  }
+  const { term, offset, path } = args
+  if (typeof path === 'string' && typeof args.method === 'string')
+    return named(`${args.method} ${path}`)
+  if (typeof offset === 'number') return { name: `offset ${offset}` }
+  const family = rpcFamily(method)
+  if (family === 'append') return appendContents(args)
+  return family === 'vote' && typeof term === 'number' ? { name: `term ${term}` } : null
+}
+
+function appendContents(args: Rpc['args']): AnsweredRequest | null {
+  const count = Array.isArray(args.entries) ? args.entries.length : 0
+  const { prevLogIndex } = args
+  if (typeof prevLogIndex !== 'number') return count === 0 ? { name: 'heartbeat' } : null
+  const prevLogTerm = typeof args.prevLogTerm === 'number' ? args.prevLogTerm : undefined
+  const [first, last] = [prevLogIndex + 1, prevLogIndex + count]
+  const range = count > 1 ? `entries ${first}–${last}` : `entry ${first}`
+  return { name: count === 0 ? 'heartbeat' : range, prevLogIndex, prevLogTerm }
+}
+
+function named(text: string): AnsweredRequest {
+  const isLong = text.length > MAX_NAME_LENGTH
+  return { name: isLong ? `${text.slice(0, MAX_NAME_LENGTH)}…` : text }
+}
