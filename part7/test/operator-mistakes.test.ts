@@ -323,6 +323,10 @@ describe('an operator', () => {
 
     founder.directory = copy
     dc.outdated.add(copy)
+    dc.run.expectViolations(
+      ['Election Safety', 'Log Matching', 'State Machine Safety'],
+      'server 0 restarts from a copy made when it was the only member, so it leads alone',
+    )
     dc.start(founder, alone)
     await dc.until(
       'the copy leads',

@@ -131,3 +131,15 @@ test('a configuration entry shows the new members', () => {
     'entries=[(members 0, 2)@t1]',
   )
 })
+
+test('a reply names its request', () => {
+  const write = vi.spyOn(process.stdout, 'write').mockReturnValue(true)
+  const request = sendFields({ prevLogIndex: 3, prevLogTerm: 1, entries: [{}, {}] })
+  const rpc = { ...request.rpc, kind: 'reply', from: 2, to: 1, args: { success: true } }
+  const printer = new LogPrinter('verbose')
+  printer.add(JSON.stringify({ ...LINE, ...request }))
+  printer.add(JSON.stringify({ ...LINE, event: 'receive', rpc }))
+  const output = write.mock.calls.map(([text]) => text).join('')
+  write.mockRestore()
+  expect(output).toContain('success=true (for entries 4–5 after 3@t1)')
+})

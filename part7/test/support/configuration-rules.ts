@@ -269,6 +269,7 @@ const membershipCoverage: Invariant = {
   text: 'coverage goals for membership changes',
   section: 'thesis 4',
   ofLogs: true,
+  isCoverage: true,
   watch() {
     let currentLearner: number | null = null
     return {

@@ -50,6 +50,8 @@ export class Host {
   command: CommandLine | null = null
   process: SimulatedProcess | null = null
   restartAt = 0
+  /** The ID of the last server that the operator started here. */
+  serverId: number | null = null
   /** The operational log and the exit messages since the operator started it. */
   output = ''
 
@@ -58,6 +60,7 @@ export class Host {
   }
 }
 
+type Logger = ServerDependencies['logger']
 type OnReply = (reply: object) => void
 type LogSummary = { readonly cluster: string; readonly members: readonly number[] }
 
@@ -77,7 +80,7 @@ export class DataCenter {
   private writes = 0
 
   constructor(size: number, { seed }: { readonly seed: number }) {
-    const run = new TestRun({ size, seed, network: 'simulated' })
+    const run = new TestRun({ size, seed, network: 'simulated', hasMachines: true })
     const methods = [...Object.keys(part.rpcs), 'HTTP']
     this.run = run
     this.hosts = Array.from({ length: size }, (_, number) => new Host(number))
@@ -90,6 +93,7 @@ export class DataCenter {
       },
       size,
       seed,
+      noun: 'machine',
       logger: (clock) => run.start(clock),
     })
     this.simulation.startAll()
@@ -116,7 +120,15 @@ export class DataCenter {
     this.stop(host)
     host.command = command
     host.output = ''
-    this.restart(host)
+    const { number: peer, serverId } = host
+    const { id } = command.own
+    host.serverId = id
+    if (id !== serverId)
+      this.simulation.fault(
+        { kind: 'assign', peer, over: true, label: `gets ID ${id}` },
+        `the operator starts server ${id} on machine ${peer}`,
+      )
+    this.restart(host, serverId === null)
   }
 
   stop(host: Host): void {
@@ -237,9 +249,10 @@ export class DataCenter {
     host.process = null
   }
 
-  private restart({ number }: Host): void {
+  private restart({ number }: Host, isFirstStart = false): void {
     this.simulation.machine(number).crashed = true
-    this.simulation.reboot(number)
+    if (isFirstStart) this.simulation.boot(number)
+    else this.simulation.reboot(number)
     this.simulation.run(number)
     this.simulation.settleSoon()
   }
@@ -299,7 +312,14 @@ export class DataCenter {
     }
     const network = this.networkOf(dependencies, call)
     try {
-      const environment = { dependencies, network, send, log, exit }
+      const logger = withIdentity(dependencies.logger, host, command)
+      const environment = {
+        dependencies: { ...dependencies, logger },
+        network,
+        send,
+        log,
+        exit,
+      }
       return new SimulatedProcess(command, host.directory, environment)
     } catch (error) {
       if (!(error instanceof StartError)) throw error
@@ -352,6 +372,21 @@ export class DataCenter {
     const isMember = index > 0 && configuration.members.some((each) => each.id === id)
     if (isMember && !this.owners.has(key)) this.owners.set(key, process.directory)
   }
+}
+
+/** Adds to each logged state which server the machine runs, and in which cluster. */
+function withIdentity(logger: Logger, host: Host, { own }: CommandLine): Logger {
+  const info = (fields: { readonly state?: object }, message: string) => {
+    if (!fields.state) return logger.info(fields, message)
+    const { directory, process } = host
+    const clusterId =
+      directory.files.get('cluster') ||
+      (process && logSummaryOf(process).cluster) ||
+      null
+    const state = { ...fields.state, serverId: own.id, clusterId }
+    logger.info({ ...fields, state }, message)
+  }
+  return Object.assign(Object.create(logger), { info })
 }
 
 /** What a server's log says, whatever it tells others. */

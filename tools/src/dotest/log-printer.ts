@@ -14,10 +14,11 @@ import { FloodLimit } from './flood-limit.ts'
 import { Fold } from './fold.ts'
 import { type Importance, type RatedEvent, RoutineDetector } from './routine.ts'
 
-const COLUMN_HEADER = '       time  server  role      term  what happens'
+const columnHeader = (noun: string): string =>
+  `       time  ${noun.padEnd(7)} role      term  what happens`
 
 /** The column in which the events begin. */
-const INDENT = ' '.repeat(COLUMN_HEADER.indexOf('what happens'))
+const INDENT = ' '.repeat(columnHeader('').indexOf('what happens'))
 
 /** Past these many lines, a test's client requests are folded too, and its details. */
 const MAX_LINES = { client: 60, detail: 120 }
@@ -80,7 +81,8 @@ export class LogPrinter {
 
   private begin(line: TestLogLine): TestPrinter {
     const name = fitToTerminal(colorize('bold', `${line.test}`))
-    const heading = `${name}\n${colorize('dim', COLUMN_HEADER)}`
+    const columns = columnHeader(line.machines ? 'machine' : 'server')
+    const heading = `${name}\n${colorize('dim', columns)}`
     const test = new TestPrinter(
       line,
       this.mode,

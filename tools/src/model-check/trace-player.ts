@@ -23,7 +23,7 @@ export interface PlaybackResult {
 export function playTrace(
   part: Part,
   trace: Trace,
-  logger: (clock: Clock) => Logger,
+  logger: (clock: Clock, checked: readonly string[]) => Logger,
 ): PlaybackResult {
   const player = new TracePlayer(part, trace)
   const simulation = new Simulation({ ...player.options, logger, seed: 1 })

@@ -112,6 +112,8 @@ export interface LogViolation {
   readonly invariant: string
   /** The two lines that contradict each other. Line numbers start at 1. */
   readonly evidence: readonly { readonly file: string; readonly line: number }[]
+  /** If the test says that it causes this on purpose: how. */
+  readonly expected?: string
 }
 
 /** The result for one test or cluster, as `raft-testlog-viz --json` prints it. */
@@ -121,7 +123,13 @@ export interface LogReport {
   readonly status: 'pass' | 'fail' | 'skip' | 'unfinished' | 'log'
   /** The timeline's absolute path. */
   readonly page: string
-  readonly leaders: readonly { readonly term: number; readonly server: string }[]
+  /** `machine` and `cluster` are only in the log of a test with `machines`. */
+  readonly leaders: readonly {
+    readonly term: number
+    readonly server: string
+    readonly machine?: number
+    readonly cluster?: string | null
+  }[]
   readonly violations: readonly LogViolation[]
   /** Contradictions that a wiped or restored server could explain. */
   readonly warnings: readonly LogViolation[]

@@ -90,14 +90,17 @@ export class MachineRun {
   }
 
   async run(
-    createLogger = (_clock: Clock, _schedule: Schedule) => silentLogger,
+    createLogger = (_clock: Clock, _schedule: Schedule, _checked: readonly string[]) =>
+      silentLogger,
   ): Promise<InvariantViolation | null> {
     const { tape, checker, subject } = this
     tape.rewind()
     this.violation = null
     const part = this.createPart() as unknown as Part
     const schedule = scheduleWithClients(this.seed, part)
-    const run = new ScheduleRun(part, schedule, (clock) => createLogger(clock, schedule))
+    const run = new ScheduleRun(part, schedule, (clock, checked) =>
+      createLogger(clock, schedule, checked),
+    )
     const checkInitial = () =>
       checker.checkInvariant(subject.initial, 'before any command,')
     run.simulation.clock.setTimeout(() => tape.call(checkInitial), 0)
@@ -121,7 +124,7 @@ export class MachineRun {
     const { message, invariant } = violation
     const fields = { invariant, evidence: evidenceOf(violation) }
     let logEnd = () => {}
-    await this.run((clock, { servers }) => {
+    await this.run((clock, { servers }, checked) => {
       const logger = testLogger(
         { write },
         `${subject.machine.name}, seed ${seed}`,
@@ -134,6 +137,7 @@ export class MachineRun {
         servers,
         seed,
         replay,
+        checked,
       })
       logEnd = () => logTestEnd(logger, clock.now(), { message }, fields)
       return logger

@@ -44,13 +44,23 @@ const INITIAL_STATE: State = {
   firstLogIndex: 1,
   lastLogIndex: 0,
   lastLogTerm: 0,
+  clusterId: null,
 }
 
 /** The fields that we log with each kind of event. Its message or details cover them. */
 const OWN_FIELDS: Readonly<Record<KnownEvent, readonly string[]>> = {
   note: ['reason', 'ignored', 'faultyStart'],
-  'test-start': ['part', 'seed', 'network', 'servers', 'replay', 'scripted'],
-  'test-end': ['status', 'durationMs', 'error', 'evidence'],
+  'test-start': [
+    'part',
+    'seed',
+    'network',
+    'servers',
+    'replay',
+    'scripted',
+    'machines',
+    'checked',
+  ],
+  'test-end': ['status', 'durationMs', 'error', 'evidence', 'checked'],
   'test-step': [],
   role: [],
   timer: [],

@@ -10,6 +10,8 @@ const MAX_NAME_LENGTH = 40
 export interface AnsweredRequest {
   /** Such as "entries 4–5", "heartbeat" or "put x". */
   readonly name: string
+  /** For a vote request: the term that it asks about. */
+  readonly term?: number
   /** For AppendEntries: the entry that the consistency check looked for. */
   readonly prevLogIndex?: number | undefined
   readonly prevLogTerm?: number | undefined
@@ -85,7 +87,9 @@ function contentsOf({ method, args }: Rpc): AnsweredRequest | null {
   if (typeof offset === 'number') return { name: `offset ${offset}` }
   const family = rpcFamily(method)
   if (family === 'append') return appendContents(args)
-  return family === 'vote' && typeof term === 'number' ? { name: `term ${term}` } : null
+  return family === 'vote' && typeof term === 'number'
+    ? { name: `term ${term}`, term }
+    : null
 }
 
 function appendContents(args: Rpc['args']): AnsweredRequest | null {

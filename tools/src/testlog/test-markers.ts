@@ -2,10 +2,14 @@ import { inspect } from 'node:util'
 import type { Logger } from 'pino'
 import type { TestLogLine } from './event.ts'
 import type { FailureFields } from './evidence.ts'
+import { pluralize } from './plural.ts'
 
 type StartFields = Pick<TestLogLine, 'part' | 'network' | 'servers' | 'replay'>
 
-type EndFields = FailureFields & { readonly isSkipped?: boolean }
+type EndFields = FailureFields & {
+  readonly isSkipped?: boolean
+  readonly checked?: readonly string[] | undefined
+}
 
 /** Logs the first line of a run. A model checker's counterexample has no seed. */
 export function logTestStart(
@@ -13,10 +17,12 @@ export function logTestStart(
   fields: Required<StartFields> & {
     readonly seed?: number | undefined
     readonly scripted?: true | undefined
+    readonly machines?: true | undefined
+    readonly checked?: readonly string[] | undefined
   },
 ): void {
-  const { servers, seed, scripted } = fields
-  const size = servers === 1 ? '1 server' : `${servers} servers`
+  const { servers, seed, scripted, machines } = fields
+  const size = pluralize(servers, machines ? 'machine' : 'server')
   const message = seed === undefined ? size : `${size}, seed ${seed}`
   logger.info(
     { event: 'test-start', ...fields },
@@ -29,11 +35,25 @@ export function logTestEnd(
   logger: Logger,
   ms: number,
   error: unknown,
-  { invariant, evidence, history, diff, line, others, isSkipped }: EndFields = {},
+  {
+    invariant,
+    evidence,
+    history,
+    diff,
+    line,
+    others,
+    isSkipped,
+    checked,
+  }: EndFields = {},
 ): void {
   const durationMs = Math.round(ms * 1000) / 1000
   if (error === null) {
-    const fields = { event: 'test-end', status: isSkipped ? 'skip' : 'pass', durationMs }
+    const fields = {
+      event: 'test-end',
+      status: isSkipped ? 'skip' : 'pass',
+      durationMs,
+      checked,
+    }
     logger.info(fields, `${isSkipped ? 'is skipped' : 'passes'} after ${durationMs} ms`)
     return
   }
@@ -42,6 +62,7 @@ export function logTestEnd(
     event: 'test-end',
     status: 'fail',
     durationMs,
+    checked,
     error: { message, stack, invariant, history, diff, line, others },
     ...(evidence?.length && { evidence }),
   }

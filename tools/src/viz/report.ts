@@ -4,10 +4,15 @@ import { pathToFileURL } from 'node:url'
 import { colorize, fitToTerminal } from '../cli/print.ts'
 import { defineInvariant } from '../testlog/invariants.ts'
 import type { WrittenTimelines } from './index.ts'
-import type { Analysis, TermSummary, Violation } from './shared/analysis.ts'
+import type {
+  Analysis,
+  LeaderIdentity,
+  TermSummary,
+  Violation,
+} from './shared/analysis.ts'
 import type { RunStatus } from './shared/page-format.ts'
 import { shorten, singleLine } from './shared/text.ts'
-import { interruption, violationsBeyond } from './shared/verdict.ts'
+import { interruption, isAllExpected, violationsBeyond } from './shared/verdict.ts'
 import { skippedText, summarizePages, type TimelinePage } from './write/index-page.ts'
 
 const MAX_TERMS = 50
@@ -20,13 +25,17 @@ const HEADINGS = ['term', 'leader', 'time', 'voters', 'leaderless', 'cause']
 interface JsonViolation {
   readonly invariant: string
   readonly evidence: readonly { readonly file: string; readonly line: number }[]
+  readonly expected?: string
 }
 
 export interface JsonReport {
   readonly name: string
   readonly status: RunStatus
   readonly page: string
-  readonly leaders: readonly { readonly term: number; readonly server: string }[]
+  readonly leaders: readonly ({
+    readonly term: number
+    readonly server: string
+  } & Partial<LeaderIdentity>)[]
   readonly violations: readonly JsonViolation[]
   readonly warnings: readonly JsonViolation[]
   readonly unchecked: readonly string[]
@@ -42,8 +51,8 @@ export function toJsonReport({
     name: test,
     status,
     page: file,
-    leaders: analysis.terms.flatMap(({ term, leader }) =>
-      leader === null ? [] : [{ term, server: leader }],
+    leaders: analysis.terms.flatMap(({ term, leader, identity }) =>
+      leader === null ? [] : [{ term, server: leader, ...identity }],
     ),
     violations: analysis.violations.map(toJsonViolation),
     warnings: analysis.warnings.map(toJsonViolation),
@@ -51,8 +60,12 @@ export function toJsonReport({
   }
 }
 
-function toJsonViolation({ invariant, evidence }: Violation): JsonViolation {
-  return { invariant, evidence: evidence.map(({ file, line }) => ({ file, line })) }
+function toJsonViolation({ invariant, evidence, expected }: Violation): JsonViolation {
+  return {
+    invariant,
+    evidence: evidence.map(({ file, line }) => ({ file, line })),
+    ...(expected && { expected }),
+  }
 }
 
 /** Escapes the control characters that JSON allows but a terminal would interpret. */
@@ -117,7 +130,8 @@ function statusColor({
   status,
   analysis,
 }: TimelinePage): 'green' | 'red' | 'yellow' | 'cyan' {
-  if (status === 'fail' || analysis.violations.length > 0) return 'red'
+  const isViolated = analysis.violations.length > 0 && !isAllExpected(analysis)
+  if (status === 'fail' || isViolated) return 'red'
   if (status === 'log') return 'cyan'
   return status === 'pass' ? 'green' : 'yellow'
 }
@@ -137,8 +151,12 @@ function findingLines({ violations, warnings, omitted }: Analysis): string[] {
     ...evidence.map(({ file, line, text }) => singleLine(`  ${file}:${line}: ${text}`)),
   ]
   const violated = new Set(violations.map(({ invariant }) => invariant))
+  const reasons = new Set(violations.flatMap(({ expected }) => expected ?? []))
+  const labelOf = ({ expected }: Violation) =>
+    expected ? colorize('yellow', 'expected violation') : colorize('red', 'VIOLATION')
   return [
-    ...violations.flatMap((finding) => format(colorize('red', 'VIOLATION'), finding)),
+    ...violations.flatMap((finding) => format(labelOf(finding), finding)),
+    ...[...reasons].map((reason) => `The test expects this: ${singleLine(reason)}`),
     ...warnings.flatMap((finding) => format(colorize('yellow', 'warning'), finding)),
     ...(omitted ? [`… and ${omitted} more for the same invariants`] : []),
     ...[...violated].flatMap((name) => defineInvariant(name) ?? []),

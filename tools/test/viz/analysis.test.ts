@@ -110,10 +110,10 @@ test.each<[string, string, Line[], number[]]>([
   ['Election Safety', 'before a restore', [leader(0, 1), leader(1, 1), RESTORE], [1, 2]],
   ['State Machine Safety', 'another term', [...COMMITTED, append(1, 2, 'a')], [2, 3]],
   [
-    'State Machine Safety',
-    'another command',
-    [...COMMITTED, truncate(1), append(1, 1, 'b')],
-    [2, 4],
+    'Log Matching',
+    'two commands',
+    [append(1, 1, 'a'), { ...append(1, 1, 'b'), server: 1 }],
+    [1, 2],
   ],
   [
     'State Machine Safety',
@@ -221,7 +221,29 @@ test('an invariant counts as checked only with evidence', () => {
     ...COMMITTED,
     apply(0, 1, 'a'),
   ]
-  expect(analyze(lines).unchecked).toEqual([])
+  expect(analyze(lines).unchecked).toEqual(['Log Matching'])
+  expect(analyze([...lines, { ...append(1, 1, 'a'), server: 1 }]).unchecked).toEqual([])
+})
+
+test('another command for a committed entry violates two invariants', () => {
+  const { violations } = analyze([...COMMITTED, truncate(1), append(1, 1, 'b')])
+  expect(violations).toMatchObject([
+    { invariant: 'Log Matching', evidence: [{ line: 1 }, { line: 4 }] },
+    { invariant: 'State Machine Safety', evidence: [{ line: 2 }, { line: 4 }] },
+  ])
+})
+
+test('different predecessors violate Log Matching, unless a line may be missing', () => {
+  const lines = [1, 2].map((term, server) =>
+    [append(1, term, 'a'), append(2, 3, 'b')].map((line) => ({ ...line, server })),
+  )
+  const found = [{ invariant: 'Log Matching' }]
+  expect(analyze(lines.flat())).toMatchObject({ violations: [], warnings: found })
+  const joined = lines.map((own) => ({
+    ...own[0],
+    entries: own.flatMap(({ entries = [] }) => entries),
+  }))
+  expect(analyze(joined)).toMatchObject({ violations: found, warnings: [] })
 })
 
 test('many violations of one invariant do not hide another', () => {

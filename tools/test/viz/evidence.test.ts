@@ -355,7 +355,7 @@ test('a stall names what repeats', { tags: 'slow' }, async () => {
   expect(texts).toEqual([
     expect.stringMatching(/server \d never stored leader \d’s entry/),
     expect.stringMatching(
-      /sent server \d the same kind of AppendEntries \d\d+ times .* rejected$/,
+      /sent server \d the same kind of AppendEntries \d\d+ times .* rejected, for entry \d+ after \d+@t\d/,
     ),
   ])
 })

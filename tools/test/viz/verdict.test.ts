@@ -5,7 +5,10 @@ import { describe, expect, test } from 'vitest'
 import { loadPart } from '../../src/explore/load.ts'
 import { readShortestCases } from '../../src/explore/shortest.ts'
 import { logCase } from '../../src/explore/timeline.ts'
+import { compilePart } from '../../src/parts/compile.ts'
 import { compileWithBug, findGalleryBug } from '../../src/parts/gallery-bugs.ts'
+import { Simulation } from '../../src/simulator/simulation.ts'
+import { silentLogger } from '../../src/testlog/logger.ts'
 import { formatJson, formatText } from '../../src/viz/report.ts'
 import { logOf, newTempDir, write } from './logs.ts'
 
@@ -141,4 +144,51 @@ test('the index shows a violation as such, and names it once', async () => {
     'Availability',
     'fail',
   ])
+})
+
+test('the invariants that the test checked are listed with those of the log', async () => {
+  const { text, unchecked } = await reportFor(
+    logOf({ ...start, checked: ['Log Matching', 'My Rule'] }, leader(0, 1), {
+      ...PASS,
+      checked: ['Linearizability'],
+    }),
+  )
+  expect(text).toContain(
+    'Checked, no violations: Log Matching, My Rule, Linearizability, Election Safety\n',
+  )
+  expect(unchecked).not.toContain('Log Matching')
+})
+
+test('a violation is expected only once the test has named its invariant', async () => {
+  const note = { event: 'note', expects: ['Election Safety'], msg: 'a disk is cloned' }
+  const split = (term: number) => [leader(0, term), leader(1, term)]
+  const expected = await reportFor(logOf(start, note, ...split(1), PASS))
+  expect(expected.text).toContain('The test expects this: a disk is cloned')
+  expect(expected.text).not.toContain('VIOLATION')
+  const { text } = await reportFor(
+    logOf(start, ...split(1), note, ...split(2), checkEvent('Durability'), PASS),
+  )
+  expect(text.match(/(VIOLATION|expected violation) [\w ]+/g)).toEqual([
+    'VIOLATION Election Safety',
+    'VIOLATION Durability',
+    'expected violation Election Safety',
+  ])
+})
+
+test('the simulator names the invariants that it has something to check for', async () => {
+  const part = await loadPart(await compilePart('part1'))
+  const rule = { text: '', section: '', ofLogs: false, watch: () => ({}) }
+  const rules = [
+    { ...rule, name: 'My Rule' },
+    { ...rule, name: 'My Goals', isCoverage: true as const },
+  ]
+  let names: readonly string[] = []
+  new Simulation({
+    ...{ part: { ...part, rules }, size: 1, seed: 1, except: ['Monotonic Term'] },
+    logger: (_clock, checked) => {
+      names = checked
+      return silentLogger
+    },
+  })
+  expect(names).toEqual(['Election Safety', 'One Vote per Term', 'My Rule'])
 })

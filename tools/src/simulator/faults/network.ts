@@ -161,12 +161,12 @@ export const dropCalls: FaultKind<DroppedCalls> = {
   draw: (sampler) => ({ server: sampler.server(), after: 0 }),
   begin(simulation, { server, after }) {
     simulation.network.dropCallsAfter(server, after)
-    const text = `requests from server ${server} are dropped${after > 0 ? ` after the next ${after}` : ''}`
+    const text = `requests from ${simulation.nameOf(server)} are dropped${after > 0 ? ` after the next ${after}` : ''}`
     simulation.fault({ kind: 'drop-calls', peer: server, after }, text)
   },
   end(simulation, { server }) {
     simulation.network.keepCalls(server)
-    const text = `requests from server ${server} are delivered again`
+    const text = `requests from ${simulation.nameOf(server)} are delivered again`
     simulation.fault({ kind: 'keep-calls', peer: server }, text)
   },
   sentence: ({ server, after }, serverName) =>

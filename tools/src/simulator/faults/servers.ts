@@ -1,7 +1,7 @@
 /** Faults that affect a single server or its machine. */
 import { describeRate } from '../../testlog/command.ts'
 import type { CrashTrigger } from '../crash-triggers.ts'
-import { nodeName, type Simulation } from '../simulation.ts'
+import type { Simulation } from '../simulation.ts'
 import type { FaultKind } from './fault.ts'
 
 interface ServerTarget {
@@ -80,11 +80,17 @@ export const pause: FaultKind<ServerTarget, 'pause' | 'resume'> = {
   canBegin: (simulation, { server }) => simulation.machine(server).isUp,
   begin(simulation, { server }) {
     simulation.machine(server).pause()
-    simulation.fault({ kind: 'pause', peer: server }, `server ${server} is paused`)
+    simulation.fault(
+      { kind: 'pause', peer: server },
+      `${simulation.nameOf(server)} is paused`,
+    )
   },
   endsWithCrash: true,
   end(simulation, { server }) {
-    simulation.fault({ kind: 'resume', peer: server }, `server ${server} resumes`)
+    simulation.fault(
+      { kind: 'resume', peer: server },
+      `${simulation.nameOf(server)} resumes`,
+    )
     simulation.machine(server).resume()
   },
   canEnd: (simulation, { server }) => simulation.machine(server).isPaused,
@@ -106,12 +112,12 @@ export const disconnect: FaultKind<ServerTarget, 'disconnect' | 'reconnect'> = {
     simulation.network.disconnect(server)
     simulation.fault(
       { kind: 'disconnect', peer: server },
-      `${nodeName(server)} is disconnected`,
+      `${simulation.nameOf(server)} is disconnected`,
     )
   },
   end(simulation, { server }) {
     simulation.network.reconnect(server)
-    const text = `${nodeName(server)} is reconnected`
+    const text = `${simulation.nameOf(server)} is reconnected`
     simulation.fault({ kind: 'reconnect', peer: server }, text)
   },
   canEnd: (simulation, { server }) => !simulation.network.isConnected(server),

@@ -64,6 +64,7 @@ export const leaseSafety: Invariant = {
   text: DEFINITIONS['Lease Safety'],
   section: 'thesis 6.4.1',
   ofLogs: false,
+  needs: 'leases',
   watch: (servers) => ({
     elected({ id, now: { term } }) {
       for (const { id: otherId, now } of servers.values()) {

@@ -6,6 +6,7 @@ export const snapshotSafety: Invariant = {
   text: DEFINITIONS['Snapshots Go On'],
   section: '7',
   ofLogs: true,
+  needs: 'takeSnapshot',
   watch() {
     /** The last index in each server's latest snapshot, across restarts. */
     const snapshotIndexes = new Map<number, number>()

@@ -6,6 +6,7 @@ const INVARIANTS = [
   'Election Safety',
   'One Vote per Term',
   'Monotonic Term',
+  'Log Matching',
   'State Machine Safety',
   'Monotonic Commit',
 ] as const

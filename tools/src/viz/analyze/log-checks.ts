@@ -4,7 +4,7 @@ import { shorten } from '../shared/text.ts'
 import { type Findings, type LogLine, toEvidence } from './findings.ts'
 
 /** To save memory, later indexes keep their line's message instead of the whole line. */
-const MAX_RETAINED_APPLY_LINES = 10_000
+export const MAX_RETAINED_LINES = 10_000
 const MAX_COMMAND_LENGTH = 60
 
 /** State Machine Safety: every server applies the same command at an index. */
@@ -26,7 +26,7 @@ export class ApplyCheck {
     if (!first) {
       this.findings.checked.add('State Machine Safety')
       const text =
-        this.firstApplies.size < MAX_RETAINED_APPLY_LINES ? undefined : msg || 'apply'
+        this.firstApplies.size < MAX_RETAINED_LINES ? undefined : msg || 'apply'
       const evidence = toEvidence(line, text)
       this.firstApplies.set(index, { server, command, evidence, isReported: false })
     } else if (!first.isReported && commandsDiffer(first.command, command)) {
@@ -96,6 +96,11 @@ export class CommitCheck {
     if (commitIndex <= this.commitIndex) return
     this.commitIndex = commitIndex
     this.commitLine = line
+  }
+
+  /** The term of the server's entry, as far as its lines since its last start show. */
+  termAt(index: number): number | undefined {
+    return this.entries[index - this.baseIndex]?.term
   }
 
   /** Ends the server's incarnation: it may come back with another disk. */
@@ -174,7 +179,7 @@ function isSameLeadership(a: RunEvent, b: RunEvent): boolean {
 }
 
 /** Key order is irrelevant, and a command that wasn't logged matches any other. */
-function commandsDiffer(a: unknown, b: unknown): boolean {
+export function commandsDiffer(a: unknown, b: unknown): boolean {
   if (a === b || a === undefined || b === undefined) return false
   return JSON.stringify(a, sortKeys) !== JSON.stringify(b, sortKeys)
 }

@@ -1,5 +1,5 @@
 /** The results of the invariant checks: violations, warnings and coverage. */
-import { defineInvariant, isCodeFailure } from '../../testlog/invariants.ts'
+import { isCodeFailure } from '../../testlog/invariants.ts'
 import type { Analysis, Evidence, Violation } from '../shared/analysis.ts'
 import type { TimelineHeader } from '../shared/page-format.ts'
 import { escapeControlChars, shorten } from '../shared/text.ts'
@@ -14,7 +14,7 @@ type Select = (row: number) => void
 
 /** The first violation in full, and the rest and any warnings behind disclosures. */
 export function violationBox(
-  timeline: Timeline | null,
+  timeline: Timeline,
   {
     violations: [first, ...rest],
     warnings,
@@ -33,7 +33,7 @@ export function violationBox(
 }
 
 export function warningBox(
-  timeline: Timeline | null,
+  timeline: Timeline,
   { warnings }: Analysis,
   select: Select,
 ): HTMLElement | null {
@@ -43,7 +43,7 @@ export function warningBox(
 
 /** A disclosure that counts the findings and names their invariants; null for none. */
 export function findingsList(
-  timeline: Timeline | null,
+  timeline: Timeline,
   noun: string,
   findings: readonly Violation[],
   select: Select,
@@ -70,38 +70,44 @@ export function findingsList(
 }
 
 function renderFinding(
-  timeline: Timeline | null,
-  { invariant, message, evidence }: Violation,
+  timeline: Timeline,
+  { invariant, message, evidence, expected }: Violation,
   select: Select,
 ): HTMLElement {
   return h(
     'div',
     { class: 'finding' },
+    // A phone shows only the first lines of the box.
+    expected
+      ? h('p', {}, `The test expects this violation: ${escapeControlChars(expected)}.`)
+      : null,
     h(
       'p',
       {},
       h('b', {}, `${escapeControlChars(invariant)}: `),
       escapeControlChars(message),
     ),
-    definitionLine(invariant),
+    definitionLine(timeline, invariant),
     ...evidence.map((line) => evidenceLine(timeline, line, select)),
   )
 }
 
-export function definitionLine(invariant: string): HTMLElement | null {
-  if (isCodeFailure(invariant)) return null
-  const definition = defineInvariant(invariant, 'This invariant')
-  return definition === null ? null : h('p', { class: 'definition' }, definition)
+export function definitionLine(
+  { header }: Timeline,
+  invariant?: string,
+): HTMLElement | null {
+  const definition = header.definitions?.find(([name]) => name === invariant)
+  return definition ? h('p', { class: 'definition' }, definition[1]) : null
 }
 
 function evidenceLine(
-  timeline: Timeline | null,
+  timeline: Timeline,
   { file, line, row, text }: Evidence,
   select: Select,
 ): HTMLElement {
   // Our own lines are JSON, which nobody wrote to be read.
   const quote =
-    timeline?.header.source === 'raft'
+    timeline.header.source === 'raft'
       ? `${authorName(timeline, row)}: ${rowText(timeline, row)[2]}`
       : escapeControlChars(shorten(text, MAX_LINE_LENGTH))
   return h(

@@ -21,6 +21,10 @@ const SCRIPTED_LEGEND =
   'This test calls a server directly, and makes up the messages of all the others. If it ' +
   'starts several, they have nothing to do with each other: 0#2 is its second server.'
 
+const MACHINES_LEGEND =
+  'In this test, a column is a machine, which may run a server with any ID. Messages and ' +
+  'faults name machines. Votes, members and a leader’s progress name servers.'
+
 /** A dialog that lists the keyboard shortcuts. */
 export function helpDialog(commands: readonly KeyCommand[]): HTMLDialogElement {
   const rows = commands.flatMap(({ keys, does }) => [
@@ -42,11 +46,11 @@ export function renderLegend(
   chapter: string | null,
   header: Pick<
     TimelineHeader,
-    'methods' | 'operations' | 'outsiders' | 'steps' | 'isScripted'
+    'methods' | 'operations' | 'outsiders' | 'steps' | 'isScripted' | 'hasMachines'
   >,
   hasClients = header.operations.length > 0,
 ): HTMLElement {
-  const { methods, outsiders, steps, isScripted } = header
+  const { methods, outsiders, steps, isScripted, hasMachines } = header
   return h(
     'details',
     { class: 'legend' },
@@ -64,6 +68,7 @@ export function renderLegend(
       ),
       steps ? h('p', {}, STEPS_LEGEND) : null,
       isScripted ? h('p', {}, SCRIPTED_LEGEND) : null,
+      hasMachines ? h('p', {}, MACHINES_LEGEND) : null,
       h(
         'dl',
         {},

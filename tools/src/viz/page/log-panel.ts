@@ -4,7 +4,14 @@ import { describeSkip } from '../../testlog/details.ts'
 import { escapeControlChars } from '../shared/text.ts'
 import { h } from './dom.ts'
 import { referenceNodes, skippedRetriesAt } from './facts/entries.ts'
-import { abbreviate, formatCount, isNumeric, laneLabel, roleName } from './labels.ts'
+import {
+  abbreviate,
+  formatCount,
+  isNumeric,
+  laneLabel,
+  laneName,
+  roleName,
+} from './labels.ts'
 import { rangeText } from './narrative/moments.ts'
 import { abbreviateIndex } from './state-panel.ts'
 import {
@@ -108,7 +115,7 @@ export function renderLogs(
 
 function serverAt(timeline: Timeline, lane: number, row: number): Server {
   const { role, term, log } = timeline.snapshot(lane, row)
-  const id = timeline.header.lanes[lane]?.id ?? 0
+  const id = timeline.serverIdAt(lane, row)
   return {
     id,
     lane,
@@ -183,7 +190,9 @@ function serverHead(timeline: Timeline, server: Server, row: number): HTMLElemen
   return h(
     'th',
     { scope: 'row' },
-    isNumeric(label) ? `S${label} ` : `${abbreviate(label, timeline.header.lanes)} `,
+    isNumeric(label)
+      ? `${laneName(timeline, lane).charAt(0)}${label} `
+      : `${abbreviate(label, timeline.header.lanes)} `,
     role === 'Unknown'
       ? null
       : h('span', { class: `role role-${role.toLowerCase()}${deposed}` }, status),

@@ -13,8 +13,8 @@ import { NON_MEMBER_LABELS, type ServerSnapshot, type Timeline } from './timelin
 
 /** The state of each server after a row: role, term, vote and commit index. */
 export function renderStatePanel(timeline: Timeline, row: number): HTMLElement {
-  const servers = timeline
-    .clusterAt(row)
+  const { hasMachines } = timeline.header
+  const servers = (hasMachines ? timeline.serverLanes : timeline.clusterAt(row))
     .filter((lane) => !timeline.isToCome(lane, row))
     .map((lane) => ({
       lane,
@@ -82,7 +82,10 @@ function renderMembers(timeline: Timeline, servers: readonly Server[]): HTMLElem
   }
   if (serversByConfig.size === 0) return []
   const list = [...serversByConfig].map(([names, ids]) => {
-    const suffix = serversByConfig.size === 1 ? '' : ` according to ${ids.join(', ')}`
+    const suffix =
+      serversByConfig.size === 1
+        ? ''
+        : ` according to ${timeline.header.hasMachines ? 'machine ' : ''}${ids.join(', ')}`
     return h('li', {}, h('b', {}, names), h('small', {}, suffix))
   })
   const title = 'A configuration takes effect as soon as it is in a server’s log'
@@ -94,8 +97,8 @@ function serverTable(
   servers: readonly Server[],
   row: number,
 ): HTMLElement {
-  const { lanes } = timeline.header
-  const head = ['', 'Role', 'Term', 'Voted for']
+  const { lanes, hasMachines } = timeline.header
+  const head = [hasMachines ? 'Machine' : '', 'Role', 'Term', 'Voted for']
   if (timeline.hasLogs) head.push('Commit', 'Applied')
   const rows = servers.map(({ lane, label, now }) => {
     const { role, term, state } = now
@@ -109,8 +112,12 @@ function serverTable(
       roleLabel.classList.add('outsider')
       roleLabel.append(h('small', {}, ` ${NON_MEMBER_LABELS[nonMember.kind]}`))
     }
+    const identity =
+      state.serverId === undefined
+        ? null
+        : h('small', { class: 'muted' }, ` server ${state.serverId}`)
     const cells = [
-      h('th', { scope: 'row', title: label }, abbreviate(label, lanes)),
+      h('th', { scope: 'row', title: label }, abbreviate(label, lanes), identity),
       h('td', {}, roleLabel),
       h(
         'td',

@@ -95,7 +95,11 @@ function addFailures(timeline: Timeline, moments: MomentList): void {
   const violation = failure?.invariant ? undefined : (reported ?? violations[0])
   if (violation) {
     const row = reported ? openingRow : (violation.evidence.at(-1)?.row ?? openingRow)
-    moments.add('failure', row, describeViolation(violation.invariant))
+    moments.add(
+      'failure',
+      row,
+      describeViolation(violation.invariant) + (violation.expected ? ' on purpose' : ''),
+    )
   }
   if (!failure) return
   for (const { invariant, line, row = openingRow } of [

@@ -1,4 +1,5 @@
 import { FLAG, UNRECOGNIZED } from '../shared/page-format.ts'
+import { capitalize } from '../shared/text.ts'
 import { button, h, listen } from './dom.ts'
 import { committedCount, faultStarts } from './facts/totals.ts'
 import {
@@ -244,9 +245,9 @@ export class Toolbar {
       .filter(({ kind }) => kind === 'server')
       .map(({ id }) => id)
     return this.menu(
-      'Servers',
+      `${capitalize(this.timeline.noun)}s`,
       [...new Set(ids)],
-      (id) => memberName(serverLabel(this.timeline, id)),
+      (id) => memberName(serverLabel(this.timeline, id), this.timeline.noun),
       'servers',
     )
   }
@@ -336,7 +337,7 @@ function hiddenText(
     heartbeats: 'heartbeat events',
     teardown: 'at shutdown',
     losses: 'loss events',
-    servers: `on server ${filters.servers.map((id) => serverLabel(timeline, id)).join(', ')}`,
+    servers: `on ${timeline.noun} ${filters.servers.map((id) => serverLabel(timeline, id)).join(', ')}`,
     methods: `in ${filters.methods.join(', ')}`,
     events:
       filters.events.join() === UNRECOGNIZED

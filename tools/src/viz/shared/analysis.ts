@@ -14,6 +14,14 @@ export interface Violation {
   readonly message: string
   /** The lines that contradict each other. */
   readonly evidence: readonly Evidence[]
+  /** If the test says that it causes this on purpose: how. */
+  readonly expected?: string
+}
+
+export interface LeaderIdentity {
+  readonly server: string
+  readonly machine: number
+  readonly cluster: string | null
 }
 
 /** A term with two leaders has two summaries. Servers appear under their display names. */
@@ -21,6 +29,8 @@ export interface TermSummary {
   readonly term: number
   /** Null if the log shows no winner. */
   readonly leader: string | null
+  /** Who the leader was, in a test whose columns are machines. */
+  readonly identity?: LeaderIdentity
   /** The election's result, or the term's first event if it has no leader. */
   readonly row: number
   /** That row's time, on the same clock as `Header.startTime`. */

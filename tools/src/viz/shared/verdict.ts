@@ -10,6 +10,12 @@ export function verdict(
   return status !== 'fail' && analysis?.violations.length ? 'violation' : status
 }
 
+/** Whether there are violations, and the test says that it causes each one on purpose. */
+export function isAllExpected(analysis?: Analysis): boolean {
+  // The expected ones come last.
+  return analysis?.violations[0]?.expected !== undefined
+}
+
 /** What ended the checks early, so that finding nothing else proves little. */
 export function interruption(status: RunStatus): string | null {
   if (status === 'fail') return 'the test failed'

@@ -104,7 +104,7 @@ function faultTarget({ peer, from }: Fault): FaultTarget {
 }
 
 /** Describes a fault event with the affected server and the marker's label. */
-export function faultText(fault: Fault): string {
+export function faultText(fault: Fault, initial = 'S'): string {
   if (isSelfLink(fault)) return 'no effect'
   const { kind, peer, from, to, after: _, ...more } = fault
   const direction = from === undefined ? '' : ` ${from}${destinationSuffix(to)}`
@@ -114,7 +114,7 @@ export function faultText(fault: Fault): string {
     direction,
   )
   const description = endedKind === null ? startLabel : (fault.label ?? endLabel)
-  return peer === undefined ? description : `S${peer} ${description}`
+  return peer === undefined ? description : `${initial}${peer} ${description}`
 }
 
 /** The labels for a fault's start and end markers. */

@@ -3,7 +3,7 @@ import { isCodeFailure, nameInSentence } from '../../testlog/invariants.ts'
 import type { Analysis } from '../shared/analysis.ts'
 import type { RunStatus, TimelineHeader } from '../shared/page-format.ts'
 import { escapeControlChars, shorten } from '../shared/text.ts'
-import { verdict, violationsBeyond } from '../shared/verdict.ts'
+import { isAllExpected, verdict, violationsBeyond } from '../shared/verdict.ts'
 import { render } from './page.ts'
 import { writePageFile } from './page-file.ts'
 
@@ -49,9 +49,11 @@ function toTableRow(page: TimelinePage): object {
   const violated = new Set(
     violationsBeyond(failure, analysis).map(({ invariant }) => invariant),
   )
+  const isExpected = isAllExpected(analysis)
   return {
-    status: verdict(status, analysis),
-    tone: analysis.violations.length > 0 ? 'fail' : status,
+    status: isExpected ? status : verdict(status, analysis),
+    tone: analysis.violations.length > 0 && !isExpected ? 'fail' : status,
+    expected: isExpected && escapeControlChars(analysis.violations[0]?.expected ?? ''),
     violated: [...violated]
       .filter((name) => !failure || !isCodeFailure(name))
       .map(nameInSentence)
@@ -73,12 +75,16 @@ export function summarizePages(
   const tests = pages.filter(({ status }) => status !== 'log')
   const logCount = pages.length - tests.length
   const violatedCount = pages.filter(({ analysis }) =>
-    analysis?.violations.some(({ invariant }) => !isCodeFailure(invariant)),
+    analysis?.violations.some(
+      ({ invariant, expected }) => !expected && !isCodeFailure(invariant),
+    ),
   ).length
+  const expectedCount = pages.filter(({ analysis }) => isAllExpected(analysis)).length
   const parts = tests.length > 0 ? [testCounts(tests)] : []
   if (logCount > 0)
     parts.push(logCount === 1 ? '1 cluster log' : `${logCount} cluster logs`)
   if (violatedCount > 0) parts.push(`${violatedCount} with invariant violations`)
+  if (expectedCount > 0) parts.push(`${expectedCount} with expected violations`)
   return parts.join('; ')
 }
 

@@ -24,6 +24,8 @@ const EMPTY_LOG = 0
  * single node number. By Log Matching, servers with the same entries share a node.
  */
 export class LogTree {
+  /** The cluster of the line being read. Another has other entries at the same positions. */
+  cluster = ''
   readonly commands = new TextColumn()
   readonly parents = new Column()
   readonly indexes = new Column()
@@ -90,7 +92,7 @@ export class LogTree {
 
   /** Describes how an entry changes the cluster; null if it is a command. */
   changeAt(index: number, term: number): string | null {
-    const node = this.nodesByEntry.get(`${index} ${term}`)
+    const node = this.nodesByEntry.get(this.entryKey(index, term))
     if (node === undefined || !this.members.has(node)) return null
     return this.commands.at(node)
   }
@@ -111,7 +113,7 @@ export class LogTree {
 
   /** The log ending at this entry, for a server that received it through a snapshot. */
   endingWith(index: number, term: number): number {
-    const existing = this.nodesByEntry.get(`${index} ${term}`)
+    const existing = this.nodesByEntry.get(this.entryKey(index, term))
     return (
       existing ?? this.ensureChild(EMPTY_LOG, index, term, 'in a snapshot', 'unknown')
     )
@@ -130,6 +132,10 @@ export class LogTree {
     return node
   }
 
+  private entryKey(index: number, term: number): string {
+    return `${index} ${term} ${this.cluster}`
+  }
+
   private indexOf(node: number): number {
     return this.highIndexes.at(node) * INDEX_RADIX + this.indexes.at(node)
   }
@@ -142,13 +148,19 @@ export class LogTree {
     kind: EntryKind,
   ): number {
     const first = this.firstChildren.at(parent)
-    if (first === EMPTY_LOG) {
+    // Clusters begin with entries that read the same, but they share no log.
+    const isShared = this.cluster === '' || parent !== EMPTY_LOG
+    if (isShared && first === EMPTY_LOG) {
       this.firstChildren.set(parent, this.parents.length)
       return this.addNode(parent, index, term, command, kind)
     }
-    if (this.endsWith(first, index, term) && this.commands.at(first) === command)
+    if (
+      isShared &&
+      this.endsWith(first, index, term) &&
+      this.commands.at(first) === command
+    )
       return first
-    const key = `${parent} ${index} ${term} ${command}`
+    const key = `${parent} ${this.entryKey(index, term)} ${command}`
     const node =
       this.laterChildren.get(key) ?? this.addNode(parent, index, term, command, kind)
     this.laterChildren.set(key, node)
@@ -169,7 +181,7 @@ export class LogTree {
     this.terms.push(term)
     this.kinds.push(ENTRY_KINDS.indexOf(kind))
     this.commands.push(command)
-    const key = `${index} ${term}`
+    const key = this.entryKey(index, term)
     if (!this.nodesByEntry.has(key)) this.nodesByEntry.set(key, node)
     return node
   }

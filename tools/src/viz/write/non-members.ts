@@ -9,14 +9,20 @@ type Span = Omit<NonMemberSpan, 'lane'> & { readonly id: number }
 /** Tracks when each server is not a member, according to its own configuration. */
 export class NonMemberSpans {
   private readonly openSpans = new Map<number, { kind: Kind; fromRow: number }>()
-  private readonly seenAsMember = new Set<number>()
+  /** By column: the server ID under which it was last a member. */
+  private readonly seenAsMember = new Map<number, number>()
   private readonly spans: Span[] = []
 
-  add(row: number, id: number, { members, lastLogIndex = 0 }: State): void {
+  add(row: number, id: number, state: State): void {
+    const { members, lastLogIndex = 0, serverId = id } = state
     if (!Array.isArray(members)) return
     if (this.openSpans.get(id)?.kind === 'removed') return
-    if (members.includes(id)) this.seenAsMember.add(id)
-    this.begin(row, id, members.includes(id) ? null : this.classify(id, lastLogIndex))
+    const isMember = members.includes(serverId)
+    if (isMember) this.seenAsMember.set(id, serverId)
+    // A machine may start over, with another ID or an empty disk.
+    else if (lastLogIndex === 0 || this.seenAsMember.get(id) !== serverId)
+      this.seenAsMember.delete(id)
+    this.begin(row, id, isMember ? null : this.classify(id, lastLogIndex))
   }
 
   /** The server may not know: it can be removed while it's down. */

@@ -38,7 +38,11 @@ export class RowTexts {
   readonly message = new EncodedTextColumn()
   readonly state = new EncodedTextColumn()
   private readonly useShortLabels: boolean
-  private readonly context: { changeAt: MembershipChangeLookup; tellsSaved: boolean }
+  private readonly context: {
+    changeAt: MembershipChangeLookup
+    tellsSaved: boolean
+    hasMachines: boolean
+  }
   private readonly requests = new RequestIndex()
   private lastRequest: CachedRpc | null = null
   private lastReply: CachedRpc | null = null
@@ -47,7 +51,7 @@ export class RowTexts {
   /** @param useShortLabels shortens labels. Other projects keep the wording their users know. */
   constructor(useShortLabels: boolean, changeAt: MembershipChangeLookup) {
     this.useShortLabels = useShortLabels
-    this.context = { changeAt, tellsSaved: false }
+    this.context = { changeAt, tellsSaved: false, hasMachines: false }
   }
 
   /**
@@ -70,6 +74,7 @@ export class RowTexts {
     // Both kinds of event arrived in the version that made this distinction.
     context.tellsSaved ||=
       kind === 'start' || (kind === 'persist' && event.index !== undefined)
+    if (kind === 'test-start' && event.machines) context.hasMachines = true
     this.state.numbers.push(state ? this.stateNumber(state) : 0)
     const rpc = kind === 'send' || kind === 'receive' ? event.rpc : undefined
     // A reader's guess at a reply's request must not be shown as a fact.

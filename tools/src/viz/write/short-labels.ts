@@ -20,6 +20,8 @@ export interface LabelContext {
    * Early versions never logged an index.
    */
   readonly tellsSaved: boolean
+  /** Whether the columns are machines, whose numbers need not be their servers' IDs. */
+  readonly hasMachines?: boolean
 }
 
 /** Builds a label from an event's fields, or returns null if a needed one is missing. */
@@ -38,9 +40,11 @@ export function shortLabel(event: RunEvent, context: LabelContext): string | nul
 const FORMATTERS: Readonly<Record<KnownEvent, LabelFormatter>> = {
   note: () => null,
   // Without a seed this isn't a test, and the message says what is starting.
-  'test-start': ({ servers, seed, scripted }) => {
+  'test-start': ({ servers, seed, scripted, machines }) => {
     if (servers === undefined || seed === undefined) return null
-    return scripted ? 'plays the peers' : pluralize(servers, 'server')
+    return scripted
+      ? 'plays the peers'
+      : pluralize(servers, machines ? 'machine' : 'server')
   },
   'test-end': ({ status = 'log' }) => (status === 'log' ? null : RESULT_LABELS[status]),
   'test-step': () => null,
@@ -51,8 +55,10 @@ const FORMATTERS: Readonly<Record<KnownEvent, LabelFormatter>> = {
     return role ? `becomes ${role}` : null
   },
   timer: () => 'election timeout',
-  vote: ({ state }) =>
-    isInteger(state?.votedFor) ? `votes for ${state.votedFor}` : null,
+  vote: ({ state }, { hasMachines }) =>
+    isInteger(state?.votedFor)
+      ? `votes for ${hasMachines ? 'server ' : ''}${state.votedFor}`
+      : null,
   send: messageText,
   receive: messageText,
   drop: messageText,
@@ -70,7 +76,8 @@ const FORMATTERS: Readonly<Record<KnownEvent, LabelFormatter>> = {
   },
   progress: progressText,
   snapshot: snapshotText,
-  fault: ({ fault }) => (fault ? faultText(fault) : null),
+  fault: ({ fault }, { hasMachines }) =>
+    fault ? faultText(fault, hasMachines ? 'M' : 'S') : null,
   check: ({ invariant }) => invariant ?? null,
   invoke: ({ f, key }) => (isString(f) && isString(key) ? `${f} ${key}` : null),
   // The operation's bar already starts at the request, so show only the outcome.

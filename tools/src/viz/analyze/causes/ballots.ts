@@ -59,21 +59,21 @@ export class Ballots {
   }
 
   /** Null if the log doesn't show why. "Its" refers to the term's first candidate. */
-  whyNoWinner(term: number): Cause | null {
+  whyNoWinner(term: number, noun: string): Cause | null {
     const requests = this.requestsByTerm.get(term) ?? []
     const candidates = [...new Set(requests.map(({ candidate }) => candidate))]
     const rivalRejections = requests.filter(
       (request) => request.isOutvoted && candidates.includes(request.voter),
     )
     if (rivalRejections.length > 0) {
-      const text = `split vote among servers ${candidates.toSorted((a, b) => a - b).join(', ')}`
+      const text = `split vote among ${noun}s ${candidates.toSorted((a, b) => a - b).join(', ')}`
       return { text, rows: rivalRejections.map(({ row }) => row) }
     }
     const causes = candidates.flatMap((id, i) => {
       const ownRequests = requests.filter(({ candidate }) => candidate === id)
       const cause = whyItLost(ownRequests)
       if (!cause || i === 0) return cause ?? []
-      return { ...cause, text: `server ${id} campaigned too, but ${cause.text}` }
+      return { ...cause, text: `${noun} ${id} campaigned too, but ${cause.text}` }
     })
     return causes.length === 0 ? null : causes.reduce((a, b) => joinCauses(a, '; ', b))
   }

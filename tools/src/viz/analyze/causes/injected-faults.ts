@@ -26,14 +26,17 @@ const BLOCKING_KINDS = new Set([
 export class InjectedFaults {
   private readonly faults: InjectedFault[] = []
   private startTime: number | undefined
+  /** What the numbers of the log's columns, messages and faults stand for. */
+  noun: 'server' | 'machine' = 'server'
 
   /** False for a live server's log, which may begin and end anywhere. */
   get isTest(): boolean {
     return this.startTime !== undefined
   }
 
-  startTest(time: number): void {
+  startTest(time: number, hasMachines = false): void {
     this.startTime ??= time
+    if (hasMachines) this.noun = 'machine'
   }
 
   /** Such as " at 200 ms", on the same clock as the timeline's rows. */
@@ -42,10 +45,14 @@ export class InjectedFaults {
     return ` ${preposition} ${Math.round(time - this.startTime).toLocaleString('en')} ms`
   }
 
+  describe(fault: Fault): string {
+    return describeFault(fault, `${this.noun} ${fault.peer}`)
+  }
+
   cause(fault: InjectedFault): Cause {
     const { start, end, row } = fault
     const until = end === Infinity ? '' : this.at(end, 'until')
-    const text = `${describeFault(fault)}${this.at(start)}${until && ` (${until.trim()})`}`
+    const text = `${this.describe(fault)}${this.at(start)}${until && ` (${until.trim()})`}`
     return { text, rows: [row] }
   }
 

@@ -1,6 +1,5 @@
 /** Explains the elections in a test log, which records every fault and every message. */
 import type { RunEvent } from '../../shared/event.ts'
-import { describeFault } from '../../shared/fault-kinds.ts'
 import type { LogLine } from '../findings.ts'
 import { Ballots } from './ballots.ts'
 import {
@@ -47,6 +46,7 @@ interface Reign {
 
 export class TestExplainer implements Explainer {
   private readonly faults: InjectedFaults
+  private readonly columnOf: (serverId: number) => number
   private readonly ballots = new Ballots()
   private readonly servers = new Map<number, Server>()
   /** By term and server. */
@@ -57,8 +57,12 @@ export class TestExplainer implements Explainer {
   private firstTime: number | undefined
   private reign: Reign | undefined
 
-  /** @param faults outlive the explainer, if the cluster is restored. */
-  constructor(faults: InjectedFaults) {
+  /**
+   * @param faults are shared by all of a run's clusters.
+   * @param columnOf where a member runs. Faults and messages name that place.
+   */
+  constructor(faults: InjectedFaults, columnOf: (serverId: number) => number) {
+    this.columnOf = columnOf
     this.faults = faults
   }
 
@@ -66,14 +70,12 @@ export class TestExplainer implements Explainer {
     const { event, row } = line
     const { fault, time, server: id } = event
     this.firstTime ??= time
-    if (event.event === 'test-start') this.faults.startTest(time)
     this.ballots.add(line)
     if (fault) {
-      this.faults.add(fault, row, time)
       this.checkMajority()
       const { reign } = this
       if (fault.kind === 'crash' && reign && fault.peer === reign.leader) {
-        const text = `${describeFault(fault)}${this.faults.at(time)}`
+        const text = `${this.faults.describe(fault)}${this.faults.at(time)}`
         // The server logs that it stops just before the simulator logs the crash.
         if ((reign.end?.time ?? time) === time)
           reign.end = { time, cause: { text, rows: [row] } }
@@ -102,13 +104,14 @@ export class TestExplainer implements Explainer {
   }
 
   addLeader(leader: number, term: number, { event }: LogLine): void {
-    if (term <= (this.reign?.term ?? -1)) return
+    if (term < (this.reign?.term ?? -1)) return
     const { time } = event
     const key = `${term} ${leader}`
     const exactSince = this.leaderlessSince()
     const since = exactSince ?? this.campaigns.get(key)?.time ?? time
     const leaderlessMs = Math.max(0, Math.round(time - since))
-    if (exactSince !== undefined || leaderlessMs > 0)
+    // A second leader of the same term ends no outage, but later elections are about it.
+    if (term !== this.reign?.term && (exactSince !== undefined || leaderlessMs > 0))
       this.outages.set(key, { leaderlessMs, isLowerBound: exactSince === undefined })
     this.reign = { leader, term, time, members: event.state?.members }
     for (const server of this.servers.values())
@@ -121,7 +124,8 @@ export class TestExplainer implements Explainer {
       const key = `${term} ${server}`
       let cause = this.campaigns.get(key)?.cause ?? null
       const isCompleteLog = this.faults.isTest
-      const failure = isCompleteLog && !isWon ? this.ballots.whyNoWinner(term) : null
+      const failure =
+        isCompleteLog && !isWon ? this.ballots.whyNoWinner(term, this.faults.noun) : null
       if (failure) {
         const outcome = { ...failure, text: `no winner: ${failure.text}` }
         cause = cause ? joinCauses(cause, '; ', outcome) : outcome
@@ -154,7 +158,8 @@ export class TestExplainer implements Explainer {
     const { time, rpc, electionCause } = event
     const server = this.server(id)
     const { reign } = this
-    const isVote = event.event === 'vote' && event.state?.votedFor !== id
+    const isVote =
+      event.event === 'vote' && event.state?.votedFor !== (event.state?.serverId ?? id)
     if (event.event === 'start' || isVote) restartTimer(server, time)
     else if (event.event === 'timer') {
       restartTimer(server, server.timeout?.time ?? server.waitingSince)
@@ -164,7 +169,7 @@ export class TestExplainer implements Explainer {
     if (rpc?.kind !== 'request') return
     const isCurrent = (rpc.args.term ?? event.term) === event.term
     if (event.event === 'receive' && rpc.method === 'TimeoutNow' && isCurrent) {
-      const text = `server ${rpc.from} transferred leadership to server ${id}`
+      const text = `${this.faults.noun} ${rpc.from} transferred leadership to ${this.faults.noun} ${id}`
       server.statedCause = { text, rows: [row], time }
     }
     if (rpc.from !== reign?.leader || (rpc.args.term ?? event.term) !== reign.term)
@@ -195,7 +200,7 @@ export class TestExplainer implements Explainer {
     const { leader, isolatedBy, members } = reign
     const { role, term = reign.term, time } = event
     const ending = (verb: string): Cause => ({
-      text: `server ${leader} ${verb}${this.faults.at(time)}`,
+      text: `${this.faults.noun} ${leader} ${verb}${this.faults.at(time)}`,
       rows: [row],
     })
     if (event.event === 'start') return { cause: ending('restarted') }
@@ -204,7 +209,8 @@ export class TestExplainer implements Explainer {
     if (statedCause) return { cause: statedCause }
     if (term > reign.term)
       return { cause: ending(`was deposed by term ${term}`), deposedBy: term }
-    if (members?.includes(leader) === false) return { cause: ending('left the cluster') }
+    if (members?.map(this.columnOf).includes(leader) === false)
+      return { cause: ending('left the cluster') }
     const stepDown = ending('stepped down')
     if (isolatedBy)
       return { cause: chainCauses(this.faults.cause(isolatedBy), stepDown) }
@@ -228,10 +234,10 @@ export class TestExplainer implements Explainer {
 
   /** The latest of the faults that leave the leader without a majority, if they do. */
   private isolatingFault({ leader, members }: Reign): InjectedFault | undefined {
-    const voters = members ?? [...this.servers.keys()]
+    const voters = members?.map(this.columnOf) ?? [...this.servers.keys()]
     const faults = voters
       .flatMap((id) => (id === leader ? [] : (this.faults.separating(leader, id) ?? [])))
-      .sort((a, b) => a.start - b.start)
+      .sort((a, b) => a.row - b.row)
     return faults[Math.ceil(voters.length / 2) - 1]
   }
 
@@ -239,7 +245,10 @@ export class TestExplainer implements Explainer {
     const { timeout, lastReceived, lastDropped } = server
     if (!timeout) return null
     const { reign } = this
-    const timeoutCause = { text: `server ${id} timed out`, rows: [timeout.row] }
+    const timeoutCause = {
+      text: `${this.faults.noun} ${id} timed out`,
+      rows: [timeout.row],
+    }
     const withDetail = (text: string, line?: LogPoint) =>
       joinCauses(timeoutCause, ' ', { text, rows: line ? [line.row] : [] })
     if (!reign) {
@@ -253,7 +262,7 @@ export class TestExplainer implements Explainer {
       return rootCause ? joinCauses(rootCause, '; ', cause) : cause
     }
     const since = Math.max(server.waitingSince, reign.time)
-    const leaderLabel = `server ${reign.leader}`
+    const leaderLabel = `${this.faults.noun} ${reign.leader}`
     const isLost = lastDropped !== undefined && lastDropped.time >= since
     const slowFault = this.faults
       .slowing(reign.leader, id)
@@ -276,7 +285,7 @@ export class TestExplainer implements Explainer {
   /** Some implementations don't log their timeouts. */
   private explainCampaign(id: number, { row, time }: LogPoint): Cause | null {
     const obstacle = this.reign && this.mainObstacle(id, this.reign, time)
-    const campaignCause = { text: `server ${id} campaigned`, rows: [row] }
+    const campaignCause = { text: `${this.faults.noun} ${id} campaigned`, rows: [row] }
     return obstacle ? chainCauses(obstacle, campaignCause) : null
   }
 
@@ -310,7 +319,7 @@ function overlap({ start, end }: InjectedFault, from: number, to: number): numbe
 /** Joins two clauses, and names their subject only once if they share it. */
 function chainCauses(first: Cause, second: Cause): Cause {
   if (first.text.includes(' and ')) return joinCauses(first, '; then ', second)
-  const [subject] = /^server \d+ /.exec(second.text) ?? []
+  const [subject] = /^(?:server|machine) \d+ /.exec(second.text) ?? []
   if (!subject || !first.text.startsWith(subject))
     return joinCauses(first, ', and ', second)
   const verb = second.text.slice(subject.length)

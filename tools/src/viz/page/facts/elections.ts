@@ -65,7 +65,8 @@ function grantsBefore(timeline: Timeline, won: number): Grant[] {
     (row) => timeline.event[row] === EVENT.receive && timeline.has(row, FLAG.granted),
   )
   return Array.from(rows, (row) => {
-    const [voter = NONE, sentRow = NONE] = [timeline.peer[row], timeline.otherEnd[row]]
+    const [peer = NONE, sentRow = NONE] = [timeline.peer[row], timeline.otherEnd[row]]
+    const voter = sentRow === NONE ? peer : authorOf(timeline, sentRow)
     const term = timeline.term[sentRow] ?? timeline.term[row] ?? 0
     const kind = kindOf(row, voter, term)
     if (kind === 'vote') voted.add(voter)
@@ -100,11 +101,15 @@ export function candidacyOf(timeline: Timeline, won: number): number {
 
 /** The other lanes that still act as leaders at a row. */
 export function rivalsAt(timeline: Timeline, row: number): number[] {
+  const own = timeline.lane[row] ?? 0
+  const clusterOf = (lane: number) => timeline.stateAt(lane, row).clusterId
   return timeline
     .clusterAt(row)
     .filter(
       (lane) =>
-        lane !== timeline.lane[row] && timeline.roleAt(lane, row) === ROLE.Leader,
+        lane !== own &&
+        clusterOf(lane) === clusterOf(own) &&
+        timeline.roleAt(lane, row) === ROLE.Leader,
     )
 }
 

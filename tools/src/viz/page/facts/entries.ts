@@ -60,8 +60,12 @@ export function hasEntry(
 
 /** The members that really had an entry at a row. */
 export function holdersAt(timeline: Timeline, row: number, entry: Position): Quorum {
+  const lanes = timeline.clusterAt(row)
   return quorumAt(timeline, row, (id) =>
-    hasEntry(timeline, timeline.laneOfServer(id), row, entry),
+    lanes.some(
+      (lane) =>
+        timeline.serverIdAt(lane, row) === id && hasEntry(timeline, lane, row, entry),
+    ),
   )
 }
 

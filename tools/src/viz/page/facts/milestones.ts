@@ -143,8 +143,9 @@ class MilestoneFinder {
     const { timeline } = this
     if (!timeline.isLeader(row)) return
     const { before, after: to } = commitChange(timeline, row)
-    // A scripted test's servers each have a log of their own.
-    const from = Math.max(timeline.header.isScripted ? 0 : this.committed, before) + 1
+    // A scripted test's servers each have a log of their own, and so may machines.
+    const { isScripted, hasMachines } = timeline.header
+    const from = Math.max(isScripted || hasMachines ? 0 : this.committed, before) + 1
     if (to < from) return
     this.committed = to
     // Where there are clients, their operations say more than the entries do.

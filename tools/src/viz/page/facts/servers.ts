@@ -16,7 +16,7 @@ export const ROLE = Object.fromEntries(
 
 /** The ID of the server that logged a row. */
 export function authorOf(timeline: Timeline, row: number): number {
-  return timeline.header.lanes[timeline.lane[row] ?? 0]?.id ?? NONE
+  return timeline.serverIdAt(timeline.lane[row] ?? 0, row)
 }
 
 /** The rows of the same lane that come before a row. */

@@ -30,7 +30,7 @@ export function standing(timeline: Timeline, row: number): string {
 /** The message that arrives at a row, with its sender and contents. */
 export function messageAt(timeline: Timeline, row: number): string {
   const peer = timeline.peer[row] ?? NONE
-  const sender = `${timeline.laneOfServer(peer) === NONE ? 'client' : 'server'} ${peer}`
+  const sender = `${timeline.laneOfServer(peer) === NONE ? 'client' : timeline.noun} ${peer}`
   const kind = timeline.has(row, FLAG.reply) ? ' reply' : ''
   return `${sender}’s ${timeline.methodName(row)}${kind} (${rowText(timeline, row)[1]})`
 }

@@ -7,6 +7,7 @@ import type {
 } from '../../../testlog/evidence.ts'
 import { TERMINATION_INVARIANT } from '../../../testlog/invariants.ts'
 import { citedOperation, type FaultyStart } from '../../shared/page-format.ts'
+import { capitalize } from '../../shared/text.ts'
 import { citedRow } from '../facts/citations.ts'
 import { unansweredRequests } from '../facts/messages.ts'
 import { trigger } from '../facts/servers.ts'
@@ -15,7 +16,7 @@ import { EVENT, NONE, type Timeline } from '../timeline.ts'
 import { type Clue, clue, logEnd, messageAt, msBetween, standing } from './clue.ts'
 import { changeClues, electionClues, voteClue } from './election-clues.ts'
 import { entryClues, snapshotClue } from './entry-clues.ts'
-import { capitalize, listWords, serverNames } from './moments.ts'
+import { listWords, serverNames } from './moments.ts'
 import { faultyStartBehind, faultyStartClue, restartInstead } from './restart-clues.ts'
 import { firstTimeoutClues, stallClues } from './stall-clues.ts'
 
@@ -204,6 +205,9 @@ function exceptionClues(
     ? `. Its log ${logEnd(timeline, lane, last)}, and it had ${listWords(facts)}`
     : ''
   return [
-    { row: isLogged ? cause : end, text: `Server ${server} ${threw}${during}${state}` },
+    {
+      row: isLogged ? cause : end,
+      text: `${serverNames(timeline, [lane])} ${threw}${during}${state}`,
+    },
   ]
 }

@@ -1,5 +1,6 @@
 /** The moments of a story, how repeats collapse, and the words that they share. */
 
+import { capitalize } from '../../shared/text.ts'
 import { laneLabel } from '../labels.ts'
 import { floorIndex, type Timeline } from '../timeline.ts'
 
@@ -172,7 +173,7 @@ export function serverNames(timeline: Timeline, lanes: readonly number[]): strin
   const names = [...new Set(lanes)]
     .sort((a, b) => a - b)
     .map((lane) => laneLabel(timeline, lane))
-  return `${names.length > 1 ? 'Servers' : 'Server'} ${listWords(names)}`
+  return `${capitalize(timeline.noun)}${names.length > 1 ? 's' : ''} ${listWords(names)}`
 }
 
 /** "client 100", or "servers 0 and 2". */
@@ -210,8 +211,4 @@ export function describeEntries(
     entry.kind === 'text' ? `“${entry.command}”` : entry.command,
   )
   return `${range} (${commands.join(', ')})`
-}
-
-export function capitalize(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1)
 }

@@ -52,7 +52,7 @@ function timeoutClue(timeline: Timeline, rows: readonly number[]): Clue {
   const isNews =
     contact > (rows[rows.indexOf(row) - 1] ?? NONE) && !timeline.isLeader(row)
   const silence = isNews
-    ? `, ${msBetween(timeline, contact, row)} after server ${timeline.peer[contact]}’s last ${timeline.methodName(contact)} arrived`
+    ? `, ${msBetween(timeline, contact, row)} after ${timeline.noun} ${timeline.peer[contact]}’s last ${timeline.methodName(contact)} arrived`
     : ''
   const count = rows.length > 1 ? ` ${times(timeline, rows)}, here` : ''
   return clue(timeline, row, `timed out${count} as ${standing(timeline, row)}${silence}`)
@@ -63,7 +63,7 @@ function messageClue(timeline: Timeline, rows: readonly number[]): Clue {
   const reply = replyTo(timeline, row)
   const client = timeline.clientAt(row)
   const peer = timeline.peer[row]
-  const sent = `sent server ${peer} the same kind of ${timeline.methodName(row)} ${times(timeline, rows)}, such as this one (${rowText(timeline, row)[1]})`
+  const sent = `sent ${timeline.noun} ${peer} the same kind of ${timeline.methodName(row)} ${times(timeline, rows)}, such as this one (${rowText(timeline, row)[1]})`
   const sender =
     client === NONE
       ? `${authorName(timeline, row)}, ${standing(timeline, row)},`
@@ -74,14 +74,14 @@ function messageClue(timeline: Timeline, rows: readonly number[]): Clue {
       ? 'It was lost'
       : arrival === NONE
         ? 'It had not arrived by the end'
-        : `Server ${peer}, ${standing(timeline, arrival)}, received it and did not reply`
+        : `${authorName(timeline, arrival)}, ${standing(timeline, arrival)}, received it and did not reply`
     return { row, text: `${sender} ${sent}. ${fate}` }
   }
   const log =
     timeline.hasLogs && client === NONE
       ? ` whose log ${logEnd(timeline, timeline.lane[reply] ?? 0, reply)}`
       : ''
-  const answer = `Server ${peer}, ${standing(timeline, reply)}${log}, replied: ${rowText(timeline, reply)[1]}`
+  const answer = `${authorName(timeline, reply)}, ${standing(timeline, reply)}${log}, replied: ${rowText(timeline, reply)[1]}`
   return { row, text: `${sender} ${sent}. ${answer}` }
 }
 

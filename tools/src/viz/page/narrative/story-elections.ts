@@ -1,6 +1,7 @@
 /** The leaders in a story, and the campaigns that led nowhere. */
 
 import { FLAG } from '../../shared/page-format.ts'
+import { escapeControlChars } from '../../shared/text.ts'
 import {
   failedCampaigns,
   repeatedPreVotes,
@@ -15,11 +16,20 @@ const CONDITIONS = { disconnect: ', isolated, ', partition: ', partitioned, ' }
 
 export function addElections(timeline: Timeline, moments: MomentList): void {
   const { term } = timeline
+  const clusterByRow = new Map(
+    timeline.header.analysis?.terms.flatMap(({ row, identity }) =>
+      identity ? [[row, identity.cluster] as const] : [],
+    ),
+  )
+  const hasSeveral = new Set(clusterByRow.values()).size > 1
   for (const row of timeline.marks.leader) {
     if (timeline.has(row, FLAG.teardown)) continue
     const rivals = rivalsAt(timeline, row)
     const names = serverNames(timeline, rivals).toLowerCase()
     const suffix = rivals.length > 0 ? `, before ${names} had stepped down` : ''
+    // Several clusters may each have a leader of this term.
+    const id = hasSeveral && clusterByRow.get(row)
+    const cluster = id ? ` in cluster ${escapeControlChars(id)}` : ''
     // The log of a running cluster can begin in the middle of a term.
     const isInherited =
       timeline.previousInLane[row] === NONE && timeline.event[row] !== EVENT.role
@@ -27,7 +37,7 @@ export function addElections(timeline: Timeline, moments: MomentList): void {
       'leader',
       row,
       timeline.lane[row] ?? 0,
-      `${isInherited ? 'was already' : 'became'} leader of term ${term[row]}${suffix}`,
+      `${isInherited ? 'was already' : 'became'} leader of term ${term[row]}${cluster}${suffix}`,
     )
   }
   for (const row of stepDowns(timeline)) {

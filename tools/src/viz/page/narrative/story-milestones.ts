@@ -3,12 +3,12 @@
 import type { Fault } from '../../../testlog/event.ts'
 import { describeFault, serverFaultVerb } from '../../shared/fault-kinds.ts'
 import type { OperationSpan, SkippedRetry } from '../../shared/page-format.ts'
+import { capitalize } from '../../shared/text.ts'
 import type { Milestone } from '../facts/milestones.ts'
 import { authorOf, membersAt } from '../facts/servers.ts'
 import { countWithNoun } from '../format-numbers.ts'
 import { NONE, type Timeline } from '../timeline.ts'
 import {
-  capitalize,
   describeEntries,
   listIds,
   listWords,
@@ -94,7 +94,7 @@ export function addMilestone(
       (_, all) => `${name()} skipped ${describeSkips(all)}`,
     )
   } else {
-    const text = `${name()} asked server ${timeline.peer[row]} to take over as leader`
+    const text = `${name()} asked ${timeline.noun} ${timeline.peer[row]} to take over as leader`
     group(text, 'transfer', row, () => text)
   }
 }
@@ -121,7 +121,7 @@ function addFault(
   } else {
     const text = describeFault(
       fault,
-      `${lane === NONE ? 'client' : 'server'} ${peer}`,
+      `${lane === NONE ? 'client' : timeline.noun} ${peer}`,
       timeline.message.at(row),
     )
     moments.add('fault', row, capitalize(text))
@@ -166,7 +166,7 @@ function describeLinks(timeline: Timeline, links: readonly Link[]): string {
   const names = (ids: readonly number[]) => {
     const clients = ids.filter((id) => timeline.laneOfServer(id) === NONE)
     const servers = ids.filter((id) => !clients.includes(id))
-    return Object.entries({ server: servers, client: clients })
+    return Object.entries({ [timeline.noun]: servers, client: clients })
       .flatMap(([noun, some]) => (some.length > 0 ? listIds(noun, some) : []))
       .join(' and ')
   }
