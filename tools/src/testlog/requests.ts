@@ -10,7 +10,7 @@ const MAX_NAME_LENGTH = 40
 export interface AnsweredRequest {
   /** Such as "entries 4–5", "heartbeat" or "put x". */
   readonly name: string
-  /** For a vote request: the term that it asks about. */
+  /** For a vote request, or a heartbeat that names no entry: its term. */
   readonly term?: number
   /** For AppendEntries: the entry that the consistency check looked for. */
   readonly prevLogIndex?: number | undefined
@@ -66,9 +66,18 @@ export class RequestIndex {
   }
 }
 
-/** Such as "for entries 4–5 after 3@t1, sent 80 ms ago". */
-export function describeAnswered(request: AnsweredRequest): string {
+/**
+ * Such as "for entries 4–5 after 3@t1, sent 80 ms ago". Empty for the latest request, if
+ * that holds nothing but the term that the reply's own fields show.
+ */
+export function describeAnswered(
+  { rpc }: TestLogLine,
+  request?: AnsweredRequest,
+): string {
+  if (!request) return ''
   const { name, prevLogIndex, prevLogTerm, ageMs } = request
+  const isSameTerm = request.term !== undefined && request.term === rpc?.args.term
+  if (isSameTerm && ageMs === undefined) return ''
   const term = prevLogTerm === undefined ? '' : `@t${prevLogTerm}`
   const after = prevLogIndex ? ` after ${prevLogIndex}${term}` : ''
   return `for ${name}${after}${ageMs === undefined ? '' : `, sent ${ageMs} ms ago`}`
@@ -95,7 +104,12 @@ function contentsOf({ method, args }: Rpc): AnsweredRequest | null {
 function appendContents(args: Rpc['args']): AnsweredRequest | null {
   const count = Array.isArray(args.entries) ? args.entries.length : 0
   const { prevLogIndex } = args
-  if (typeof prevLogIndex !== 'number') return count === 0 ? { name: 'heartbeat' } : null
+  if (typeof prevLogIndex !== 'number') {
+    const { term } = args
+    return count === 0
+      ? { name: 'heartbeat', ...(typeof term === 'number' && { term }) }
+      : null
+  }
   const prevLogTerm = typeof args.prevLogTerm === 'number' ? args.prevLogTerm : undefined
   const [first, last] = [prevLogIndex + 1, prevLogIndex + count]
   const range = count > 1 ? `entries ${first}–${last}` : `entry ${first}`

@@ -64,7 +64,7 @@ test('a row has the same texts whether or not they were cached', () => {
       texts.add(event, prefix, state)
       const label = prefix + shortLabel(event, context)
       const request = requests.add(event)
-      const gist = [summarizeEvent(event), request && describeAnswered(request)]
+      const gist = [summarizeEvent(event), describeAnswered(event, request)]
       return [
         label,
         gist.filter(Boolean).join(', '),

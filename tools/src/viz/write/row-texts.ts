@@ -17,6 +17,7 @@ interface CachedRpc {
   readonly args: Fields
   /** For a reply: which request it answers. */
   readonly answers: string
+  readonly requestName: string | undefined
   readonly gist: number
   /** It depends on the term of the server that sends or receives the message. */
   detail: { term: number | undefined; number: number } | null
@@ -86,7 +87,7 @@ export class RowTexts {
     const label = this.label(event, prefix)
     this.short.push(label)
     this.detail.push(this.detailAfter(label, event))
-    this.gist.push(this.gistOf(event, request ? describeAnswered(request) : ''))
+    this.gist.push(this.gistOf(event, describeAnswered(event, request)))
     this.message.push(prefix + readableMessage(event, change))
   }
 
@@ -112,7 +113,7 @@ export class RowTexts {
     link: number,
     request?: AnsweredRequest,
   ): void {
-    const cached = this.cachedRpc(event, rpc, request ? describeAnswered(request) : '')
+    const cached = this.cachedRpc(event, rpc, request)
     const { gist, rows } = cached
     const { msg, term } = event
     let row = rows.get(link)
@@ -136,16 +137,19 @@ export class RowTexts {
   private cachedRpc(
     event: RunEvent,
     { kind, method, args }: Rpc,
-    answers: string,
+    request: AnsweredRequest | undefined,
   ): CachedRpc {
+    const answers = describeAnswered(event, request)
+    const requestName = request?.name
     const last = kind === 'request' ? this.lastRequest : this.lastReply
-    if (last?.method === method && last.answers === answers && last.args.matches(args))
-      return last
+    const isSameRequest = last?.answers === answers && last.requestName === requestName
+    if (isSameRequest && last.method === method && last.args.matches(args)) return last
     const gist = this.gist.numberOf(this.gistOf(event, answers))
     const cached = {
       method,
       args: new Fields(args),
       answers,
+      requestName,
       gist,
       detail: null,
       rows: new Map(),

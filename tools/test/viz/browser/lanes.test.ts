@@ -138,9 +138,11 @@ test.each([3, 5, 7])('no message is clipped on a phone with %i servers', async (
   expect(await page.getByLabel('Lanes').isChecked()).toBe(true)
   const { cut, words } = await measureOverflow(page)
   expect(words).toEqual([])
-  // Only the last field (previous or last log entry) may be clipped. The panel shows it.
+  // Only the last field (a log entry, or a reply's request) may be clipped. The panel
+  // shows it.
   const others = cut.filter(
-    (text) => !/, (after|last) entry \d+ of term \d+$/.test(text),
+    (text) =>
+      !/, ((after|last) entry \d+ of term \d+|for (heartbeat|entr)[^,]*)$/.test(text),
   )
   expect(others).toEqual([])
   const tableWidth = await page.getByRole('grid').evaluate((grid) => grid.scrollWidth)
