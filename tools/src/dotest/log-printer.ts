@@ -8,15 +8,17 @@ import {
 import { addedDetails } from '../testlog/details.ts'
 import { isKnownEvent, type State, type TestLogLine } from '../testlog/event.ts'
 import { prettyLine, STEP_COLUMN } from '../testlog/pretty.ts'
+import { type AnsweredRequest, RequestIndex } from '../testlog/requests.ts'
 import { instanceLabel, isTestSource, stepOf } from '../testlog/step.ts'
 import { FloodLimit } from './flood-limit.ts'
 import { Fold } from './fold.ts'
 import { type Importance, type RatedEvent, RoutineDetector } from './routine.ts'
 
-const COLUMN_HEADER = '       time  server  role      term  what happens'
+const columnHeader = (noun: string): string =>
+  `       time  ${noun.padEnd(7)} role      term  what happens`
 
 /** The column in which the events begin. */
-const INDENT = ' '.repeat(COLUMN_HEADER.indexOf('what happens'))
+const INDENT = ' '.repeat(columnHeader('').indexOf('what happens'))
 
 /** Past these many lines, a test's client requests are folded too, and its details. */
 const MAX_LINES = { client: 60, detail: 120 }
@@ -79,7 +81,8 @@ export class LogPrinter {
 
   private begin(line: TestLogLine): TestPrinter {
     const name = fitToTerminal(colorize('bold', `${line.test}`))
-    const heading = `${name}\n${colorize('dim', COLUMN_HEADER)}`
+    const columns = columnHeader(line.machines ? 'machine' : 'server')
+    const heading = `${name}\n${colorize('dim', columns)}`
     const test = new TestPrinter(
       line,
       this.mode,
@@ -109,6 +112,9 @@ class TestPrinter {
   private readonly states = new Map<string, State>()
   /** By index: the membership change in the entry that a leader last appended there. */
   private readonly changes = new Map<number | undefined, string>()
+  private readonly requests = new RequestIndex()
+  /** Lines are printed late, when other requests have followed. */
+  private readonly answered = new WeakMap<TestLogLine, AnsweredRequest>()
   private fold = new Fold()
   private readonly counts = { routine: 0, client: 0, detail: 0, news: 0 }
 
@@ -126,6 +132,8 @@ class TestPrinter {
   }
 
   add(line: TestLogLine): void {
+    const request = this.requests.add(line)
+    if (request) this.answered.set(line, request)
     if (this.mode === 'verbose') {
       this.print(line, true)
       return
@@ -194,6 +202,7 @@ class TestPrinter {
     return prettyLine(line, {
       startTime: this.start.event === 'test-start' ? this.start.time : 0,
       color: useColor,
+      request: this.answered.get(line),
       change: line.event === 'apply' ? this.changes.get(index) : this.changeIn(line),
       before:
         this.mode === 'verbose' ? undefined : (this.states.get(authorOf(line)) ?? {}),
