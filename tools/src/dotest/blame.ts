@@ -133,7 +133,12 @@ function describeFixes(fixes: readonly Fix<CommitBaseline>[]): string {
       })
       .join(' and '),
   )
-  if (!fix) return 'The search could not trace this failure to your edits.'
+  if (!fix) {
+    return (
+      'The search could not trace this failure to any one edit. It undoes edits until ' +
+      'the test passes, so it cannot help with a test that needs them.'
+    )
+  }
   if (!rival) return `This test passes with the original ${fix}.`
   return `The search cannot tell which edit is at fault: undoing either ${fix} or ${rival} makes this test pass.`
 }
