@@ -86,7 +86,7 @@ export function replayOrder(order: readonly Operation[]): {
   for (const operation of order) state = model.step(state, operation) ?? state
   const states = statesOf(state)
   return {
-    text: model.tell(state),
+    text: describeStore(state),
     valueOf: (key) => states.get(key).value,
     correctResult(operation) {
       if (!isSpecified(operation) || operation.condition) return null
@@ -96,6 +96,16 @@ export function replayOrder(order: readonly Operation[]): {
         : JSON.stringify(result)
     },
   }
+}
+
+/** Includes the versions, since they may be all that is wrong with a response. */
+function describeStore(state: StoreState<KeyState>): string {
+  const pairs = [...state].flatMap(([key, { value, version, above }]) => {
+    if (value === null) return []
+    const bound = Number.isFinite(above) ? ` at a version above ${above}` : ''
+    return `${key} = ${JSON.stringify(value)}${version === null ? bound : ` at version ${version}`}`
+  })
+  return pairs.join(', ') || 'nothing'
 }
 
 /** What a specification runs on. `keys` may include absent ones. */

@@ -342,7 +342,7 @@ test('the message and the diagram show the request and both results', () => {
     [INCREMENT, changed(3, '1')],
   )
   expect(() => assertLinearizable(rows)).toThrow(
-    /leaves x = "6".*\n.*increment x {"by":1} → .*"1"}\n +its specification returns .*"6"/,
+    /leaves x = "6" at version 2,.*\n.*increment x {"by":1} → .*"1"}\n +its specification returns .*"6"/,
   )
   const history = historyOfClients(rows)
   const checked = { history, model: 'kv', found: checkHistory(history) } as const
