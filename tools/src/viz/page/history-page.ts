@@ -214,7 +214,7 @@ export class HistoryPage {
       h('span', {}, text),
     )
     this.stepList.append(
-      h('div', { class: 'step head' }, ...heads),
+      h('div', { class: 'order-row head' }, ...heads),
       ...this.rows,
       ...deadEndRows,
     )
@@ -226,7 +226,7 @@ export class HistoryPage {
     const { asks = '', told = '', lane = 0 } = this.picture.bars[bar] ?? {}
     const row = h(
       'button',
-      { type: 'button', class: step ? 'step' : 'step stuck' },
+      { type: 'button', class: step ? 'order-row' : 'order-row stuck' },
       h('span', { class: 'place' }, step ? `${step.number}` : '✗'),
       h('span', { class: 'who' }, `${this.picture.lanes[lane]}`),
       h('span', { class: 'what' }, asks, h('b', {}, ` → ${told}`)),

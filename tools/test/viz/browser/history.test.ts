@@ -147,7 +147,11 @@ test('the timeline of a linearizability failure links to the history page', asyn
 test('a linearizable history shows its linearization', async () => {
   const page = await openHistory(STALE_HISTORY.filter(({ process }) => process !== 2))
   expect(await textOf(page.locator('.status'))).toMatch(/^linearizable$/i)
-  expect(await page.locator('.step:not(.head)').count()).toBe(2)
+  const tops = await page
+    .locator('.order-row')
+    .evaluateAll((rows) => rows.map((row) => row.getBoundingClientRect().top))
+  // A header and two steps, none on top of another.
+  expect(new Set(tops).size).toBe(3)
 })
 
 for (const colorScheme of ['light', 'dark'] as const) {
