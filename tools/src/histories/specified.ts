@@ -78,16 +78,28 @@ export function specifiedStoreModel(
 export function replayOrder(order: readonly Operation[]): {
   readonly text: string
   valueOf(key: string): unknown
+  lastWriteOf(key: string): Operation | undefined
   /** Null if the operation's own result is the same, or if it has no specification. */
   correctResult(operation: Operation): string | null
 } {
   const model = specifiedStoreModel(order)
   let state = model.initial(null)
-  for (const operation of order) state = model.step(state, operation) ?? state
+  const lastWrites = new Map<string, Operation>()
+  for (const operation of order) {
+    const before = state
+    state = model.step(before, operation) ?? before
+    if (!isSpecified(operation)) {
+      if (!isReadOnly(operation)) lastWrites.set(operation.key, operation)
+      continue
+    }
+    for (const [key, each] of state)
+      if (each !== (before.get(key) ?? ABSENT)) lastWrites.set(key, operation)
+  }
   const states = statesOf(state)
   return {
     text: describeStore(state),
     valueOf: (key) => states.get(key).value,
+    lastWriteOf: (key) => lastWrites.get(key),
     correctResult(operation) {
       if (!isSpecified(operation) || operation.condition) return null
       const { result } = runSpecification(operation, states)
@@ -152,10 +164,12 @@ function statesAfter(
   if (unmet) return new Map([[key, unmet]])
   const met = step(states.get(key), {})
   if (!met) return undefined
-  const { writes, result } = runSpecification(operation, states)
+  const { writes, result, usesOtherKeys } = runSpecification(operation, states)
   if (answer && !isSameResult(result, answer.result)) return undefined
   const isNewVersion = held === true && writes.size > 0
-  const before = isNewVersion ? met : step(met, { condition: null, answer: { version } })
+  // Any other version is one that it read, but we can't always tell from which key.
+  const isOwnVersion = !isNewVersion && !usesOtherKeys
+  const before = isOwnVersion ? step(met, { condition: null, answer: { version } }) : met
   if (!before) return undefined
   const after = new Map([[key, before]])
   for (const [written, value] of writes) {
@@ -171,14 +185,21 @@ function statesAfter(
   return after
 }
 
-/** @returns its result, and the keys that it wrote. A deleted key's value is undefined. */
-function runSpecification(
-  { specification, answer }: Operation,
-  states: States,
-): { writes: ReadonlyMap<string, string | undefined>; result: unknown } {
+interface Effect {
+  readonly result: unknown
+  /** A deleted key's value is undefined. */
+  readonly writes: ReadonlyMap<string, string | undefined>
+  /** Whether it read any. */
+  readonly usesOtherKeys: boolean
+}
+
+function runSpecification(operation: Operation, states: States): Effect {
   const writes = new Map<string, string | undefined>()
-  const stored = (key: string) =>
-    (states.get(key).value ?? undefined) as string | undefined
+  let usesOtherKeys = false
+  const stored = (key: string) => {
+    usesOtherKeys ||= key !== operation.key
+    return (states.get(key).value ?? undefined) as string | undefined
+  }
   const store: Store = {
     get: (key) => (writes.has(key) ? writes.get(key) : stored(key)),
     has: (key) => store.get(key) !== undefined,
@@ -190,7 +211,8 @@ function runSpecification(
       else writes.set(key, undefined)
     },
   }
-  return { writes, result: specification?.(store, answer?.result) }
+  const result = operation.specification?.(store, operation.answer?.result)
+  return { result, writes, usesOtherKeys }
 }
 
 /** Ignores the order of fields, and the version, which a specification can't know. */

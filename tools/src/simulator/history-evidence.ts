@@ -28,9 +28,13 @@ export function citeOperations(
   // Values can be traced only through writes that store what the client sent.
   const isTraceable = !history.operations.some(isSpecified)
   const phantoms = isTraceable ? phantomWrites(wrong, history) : null
+  const after = replayOrder(order)
+  // A specified operation may write other keys than its own.
+  const lastWrite = isTraceable ? undefined : after.lastWriteOf(wrong.key)
+  const earlier = lastWrite ? [lastWrite] : predecessors(wrong, order)
   const others = result.fault?.before
     ? [result.fault.before]
-    : (phantoms ?? (result.fault ? [] : predecessors(wrong, order)))
+    : (phantoms ?? (result.fault ? [] : earlier))
   // With nothing before it, a response may show a value from elsewhere.
   const seen = isTraceable ? (wrong.answer?.value ?? wrong.answer?.previous) : null
   const writers = history.operations.filter(
@@ -39,7 +43,7 @@ export function citeOperations(
   const source = seen != null && writers.length === 1 ? writers : stuck.slice(1, 2)
   const rivals = others.length > 0 || result.fault ? others : source
   const isOfOneKey = !result.fault && wrong.f !== 'list' && wrong.key !== ''
-  const value = isOfOneKey ? replayOrder(order).valueOf(wrong.key) : null
+  const value = isOfOneKey ? after.valueOf(wrong.key) : null
   const expectation = isOfOneKey && { expected: quote(value) }
   // An append that executes again can land on top of a later write.
   const repeated = order.findLast(

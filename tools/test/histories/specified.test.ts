@@ -11,7 +11,8 @@ import { checkLinearizability } from '../../src/histories/check.ts'
 import type { Store } from '../../src/histories/history.ts'
 import { buildHistoryPicture } from '../../src/histories/picture.ts'
 import { checkHistory, type HistoryRow } from '../../src/histories/rows.ts'
-import { historyOfClients } from '../../src/simulator/history.ts'
+import { ClientHistory, historyOfClients } from '../../src/simulator/history.ts'
+import { citeOperations } from '../../src/simulator/history-evidence.ts'
 import { assertLinearizable } from '../../src/simulator/linearizable.ts'
 import { SetupError } from '../../src/simulator/setup-error.ts'
 
@@ -253,6 +254,13 @@ test.each<[string, boolean, ...[Request, Result?, true?][]]>([
     false,
     [{ op: 'copy', key: 'x' }, { kind: 'absent' }],
   ],
+  [
+    'a read of another key',
+    true,
+    [{ op: 'peek', key: 'y' }, found(1, '5')],
+    [{ ...PUT[0], key: 'y' }, changed(2, null)],
+    [{ op: 'peek', key: 'y' }, found(1, '5')],
+  ],
   ['a reused version', false, [INCREMENT, changed(1, '5')]],
   ['an old version', false, [INCREMENT, changed(2, '5')], [get('x'), found(1, '6')]],
   ['a field too many', false, [INCREMENT, { ...changed(2, '5'), sum: 6 }]],
@@ -287,7 +295,7 @@ test.each<[string, boolean, ...[Request, Result?, true?][]]>([
   ['a stale read of a wrong value', false, [INCREMENT], [get('x'), found(1, '6'), true]],
   ['a stale read of the future', false, [get('x'), found(2, '6'), true], [INCREMENT]],
 ])('after a put, %s is valid: %s', (_, isValid, ...calls) => {
-  specify(ADDED)
+  specify({ ...ADDED, peek: (store: Store) => read(store, get('x')) })
   expect(verdictOf(inSequence(PUT, ...calls))).toBe(
     isValid ? 'linearizable' : 'not linearizable',
   )
@@ -350,6 +358,22 @@ test('the message and the diagram show the request and both results', () => {
   expect(steps.map(({ after }) => after)).toEqual(['"5"', '"6"'])
   expect(stuck.map((i) => bars[i])).toMatchObject([
     { asks: 'increment by=1', told: 'changed previous="1"' },
+  ])
+})
+
+test('the evidence includes the operation that wrote the key, whichever it names', () => {
+  specify(ADDED)
+  const clients = new ClientHistory()
+  const calls = [PUT, [SPREAD, changed(2, '5')], [get('y'), { kind: 'absent' }]]
+  for (const [request, result] of calls) {
+    const fields = toRequestFields(request as never)
+    clients.invoke(100, 0, fields)('ok', 0, toResponseFields(result as never, fields))
+  }
+  const { rows } = clients
+  const history = historyOfClients(rows)
+  expect(citeOperations(rows, history, checkHistory(history))).toMatchObject([
+    { nth: 1 },
+    { nth: 2, isWrong: true, expected: '"5"' },
   ])
 })
 

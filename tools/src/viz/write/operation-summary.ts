@@ -20,18 +20,19 @@ export function operationPhrases(fields: Fields): Phrases {
     stale,
     args,
     answer,
-    ...others
+    ...rest
   } = fields
-  const rest = { ...Object(args), ...others }
   const request = [
     value != null && quote(value),
+    ...Object.entries(args ?? {}).map(([name, each]) => `${name}=${quote(each)}`),
     condition != null && describeCondition(condition),
   ]
     .filter(Boolean)
     .join(' ')
   // Only its specification knows what the fields of such a result mean.
   const { kind, ...result } = Object(Object(answer).result)
-  if (kind !== undefined) return [[request, `${kind}`], { ...rest, ...result }]
+  if (kind !== undefined)
+    return [[`${request} → ${kind}`.trim()], { ...rest, ...result }]
   const {
     value: read,
     held,

@@ -108,7 +108,11 @@ function describeReturn(line: RunEvent): { text: string; request: string } {
     if: condition,
     args,
   } = line as RunEvent & { if?: unknown; args?: object }
-  const operation = clip(describeOperation({ ...args, op, key, value, if: condition }))
+  // An operation that has no key logs an empty one.
+  const keyField = (key !== '' || op === 'list') && { key }
+  const operation = clip(
+    describeOperation({ ...args, op, ...keyField, value, if: condition }),
+  )
   // Unless it says so, a read that asked for this looks like a bug.
   const request = 'stale' in line ? `${operation} (stale allowed)` : operation
   const isRead = op === 'get' && answer?.value !== undefined
