@@ -105,6 +105,15 @@ test('a setup error ends a search, but in the grader it only fails the run', asy
   expect((await run()).violation?.invariant).toBe('No Exceptions')
 })
 
+test('an operation without a specification ends a search too', async () => {
+  const schedule = { seed: 1, servers: 1, durationMs: 500, timeouts: 0, file: null }
+  const operations = [{ op: 'put', key: 'x', value: '1', ttl: 9 }]
+  const clients = [{ startsAtMs: 0, gapMs: 1, operations }]
+  await expect(
+    runSchedule(part4 as Part, { ...schedule, faults: [], commandsAtMs: [], clients }),
+  ).rejects.toThrow('specifications.ts')
+})
+
 test('a field that raft.proto lacks is named, even inside an entry', () => {
   const protoFile = new URL('../../../part3/raft.proto', import.meta.url)
   const check = (entry: object) => () => {
