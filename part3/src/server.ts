@@ -6,6 +6,7 @@
  * server would authenticate its peers with mutual TLS. This one listens on loopback by
  * default and trusts anyone who can reach it.
  */
+import { fileURLToPath } from 'node:url'
 import * as grpc from '@grpc/grpc-js'
 import { limitHandshakes } from './handshake.ts'
 import type {
@@ -17,14 +18,7 @@ import type {
   RequestVoteReply,
 } from './messages.ts'
 import { ConsensusModule, type ConsensusModuleOptions } from './raft.ts'
-import {
-  assertDeclared,
-  decodeMessage,
-  encodeMessage,
-  type Message,
-  type RpcMethod,
-  TransportService,
-} from './rpc-codec.ts'
+import { type Message, RpcCodec, type RpcMethod } from './rpc-codec.ts'
 import { type EncodedMessage, MessageStream, type Piece } from './stream.ts'
 
 export type { Message } from './rpc-codec.ts'
@@ -91,6 +85,9 @@ interface PendingRpc {
   readonly onReply: (reply: object) => void
 }
 
+const PROTO_FILE = fileURLToPath(new URL('../raft.proto', import.meta.url))
+const codec = new RpcCodec(PROTO_FILE)
+
 export class Server {
   readonly consensus: ConsensusModule
 
@@ -115,8 +112,8 @@ export class Server {
       RequestVote: (args) => this.consensus.requestVote(args as RequestVoteArgs),
       AppendEntries: (args) => this.consensus.appendEntries(args as AppendEntriesArgs),
     }
-    assertDeclared(Object.keys(this.handlers) as RpcMethod[])
-    this.grpcServer.addService(TransportService.service, {
+    codec.assertDeclared(Object.keys(this.handlers) as RpcMethod[])
+    this.grpcServer.addService(codec.Transport.service, {
       Open: (duplex: grpc.ServerDuplexStream<Piece, Piece>) => this.serve(duplex),
     })
   }
@@ -199,9 +196,9 @@ export class Server {
     const [oldestId = ''] = link.pending.keys()
     if (link.pending.size > MAX_PENDING) link.pending.delete(oldestId)
     if (stream.first && overtakes) {
-      stream.sendAhead(encodeMessage(request.rpc))
+      stream.sendAhead(codec.encode(request.rpc))
     } else {
-      stream.send(encodeMessage(request.rpc))
+      stream.send(codec.encode(request.rpc))
     }
   }
 
@@ -256,7 +253,7 @@ export class Server {
     if (!request) return
     link.pending.delete(id)
     const { method, from, to } = request.rpc
-    const reply = rejection || decodeMessage(method, 'response', bytes)
+    const reply = rejection || codec.decode(method, 'response', bytes)
     if (typeof reply === 'string') {
       const text = `${method} to ${to} failed: ${reply}`
       this.consensus.trace('drop', text, { rpc: request.rpc, reason: reply })
@@ -292,7 +289,7 @@ export class Server {
     const { id } = message
     const method = message.method as RpcMethod
     const args = this.peers.some((peer) => peer.id === from)
-      ? decodeMessage(method, 'request', message.bytes)
+      ? codec.decode(method, 'request', message.bytes)
       : `server ${this.id} has no peer ${from}`
     if (typeof args === 'string') {
       this.consensus.trace('note', `rejects a message from ${from}: ${args}`)
@@ -317,8 +314,8 @@ export class Server {
       args: reply,
     }
     this.consensus.trace('send', `replies to ${method} from ${from}`, { rpc })
-    if (this.carry) this.carry(rpc, () => stream.send(encodeMessage(rpc)))
-    else stream.send(encodeMessage(rpc))
+    if (this.carry) this.carry(rpc, () => stream.send(codec.encode(rpc)))
+    else stream.send(codec.encode(rpc))
   }
 
   /** Crashes the process if a handler throws. grpc-js would swallow the error. */
@@ -337,7 +334,7 @@ export class Server {
 function createClient(address: string): TransportClient {
   const credentials = grpc.credentials.createInsecure()
   limitHandshakes(credentials, CONNECT_TIMEOUT_MS)
-  const client = new TransportService(address, credentials, CHANNEL_OPTIONS)
+  const client = new codec.Transport(address, credentials, CHANNEL_OPTIONS)
   return client as unknown as TransportClient
 }
 

@@ -115,7 +115,6 @@ export const RENAMED_IDENTIFIERS: IdentifierMap = new Map(
     takeReply: 'deliverReply',
     takeRequest: 'deliverRequest',
     tellTime: 'advanceTime',
-    toParcel: 'encodeMessage',
     withCommands: 'restoreNullCommands',
     writePair: 'encodePair',
   }),
