@@ -8,7 +8,6 @@
  */
 import { fileURLToPath } from 'node:url'
 import * as grpc from '@grpc/grpc-js'
-import { limitHandshakes } from './handshake.ts'
 import type {
   AppendEntriesArgs,
   AppendEntriesReply,
@@ -18,10 +17,11 @@ import type {
   RequestVoteReply,
 } from './messages.ts'
 import { ConsensusModule, type ConsensusModuleOptions } from './raft.ts'
-import { type Message, RpcCodec, type RpcMethod } from './rpc-codec.ts'
-import { type EncodedMessage, MessageStream, type Piece } from './stream.ts'
+import { limitHandshakes } from './rpc/handshake.ts'
+import { type Message, RpcCodec, type RpcMethod } from './rpc/rpc-codec.ts'
+import { type EncodedMessage, MessageStream, type Piece } from './rpc/stream.ts'
 
-export type { Message } from './rpc-codec.ts'
+export type { Message } from './rpc/rpc-codec.ts'
 
 // We report failures ourselves, so silence gRPC's duplicate logging.
 grpc.setLogVerbosity(grpc.logVerbosity.NONE)

@@ -18,7 +18,7 @@
  * The transport, clock and random number generator are injected, so the same code runs
  * over HTTP and in the simulator.
  */
-import { Hedger } from './hedger.ts'
+import { Hedger } from './kv/hedger.ts'
 import {
   type Condition,
   isRead,

@@ -14,22 +14,22 @@
  */
 import { Node, Yallist } from 'yallist'
 import {
+  type Change,
+  type Entry,
+  fingerprint,
+  type OperationNumber,
+  type Request,
+} from './kv/session-codec.ts'
+import {
   isRead,
   KeyValueStore,
   type Operation,
   type Result as StoreResult,
   faultOf as validateOperation,
 } from './kv.ts'
-import {
-  type Change,
-  type Entry,
-  fingerprint,
-  type OperationNumber,
-  type Request,
-} from './session-codec.ts'
 
-export type { Entry, OperationNumber, Request } from './session-codec.ts'
-export { toCommand, toEntry } from './session-codec.ts'
+export type { Entry, OperationNumber, Request } from './kv/session-codec.ts'
+export { toCommand, toEntry } from './kv/session-codec.ts'
 
 export type Result =
   | StoreResult

@@ -20,8 +20,8 @@
  * The transport, clock and random number generator are injected, so the same code runs
  * over HTTP and in the simulator.
  */
-import { Session } from './client-session.ts'
-import { Hedger } from './hedger.ts'
+import { Session } from './kv/client-session.ts'
+import { Hedger } from './kv/hedger.ts'
 import {
   type Condition,
   isRead,

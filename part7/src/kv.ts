@@ -6,7 +6,7 @@
  * Keys are limited to 1,024 bytes of UTF-8, and values to 256 KiB. A key's version is
  * the log index of its last write, so versions only increase and are never reused.
  */
-import { createOrderedMap, type OrderedMap } from './ordered-map.ts'
+import { createOrderedMap, type OrderedMap } from './kv/ordered-map.ts'
 
 /** A precondition on a key, for compare-and-swap. */
 export type Condition =

@@ -1,6 +1,6 @@
 /** The contract between Raft and its storage backends. */
 import type { LogEntry, Position, SnapshotPosition } from './messages.ts'
-import type { SnapshotReader, SnapshotWriter } from './snapshot-file.ts'
+import type { SnapshotReader, SnapshotWriter } from './storage/snapshot-file.ts'
 
 export interface PersistentState {
   readonly currentTerm: number

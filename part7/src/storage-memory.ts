@@ -5,14 +5,14 @@ import {
   type SnapshotPiece,
   type SnapshotReader,
   type SnapshotWriter,
-} from './snapshot-file.ts'
+} from './storage/snapshot-file.ts'
+import { Recovery, type StorageRecord, toEntryRecord } from './storage/storage-replay.ts'
 import {
   orStorageError,
   type PersistentState,
   type Storage,
   StorageError,
 } from './storage-interface.ts'
-import { Recovery, type StorageRecord, toEntryRecord } from './storage-replay.ts'
 
 /** A server's disk in the simulator. */
 export class MemoryStorage implements Storage {

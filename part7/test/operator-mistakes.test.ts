@@ -3,7 +3,7 @@
  * follows the guide. No acknowledged write may be lost, except through a restore.
  */
 import { describe, expect } from 'vitest'
-import { type Member, toRaftMember } from '../src/operation/members.ts'
+import { type Member, toRaftMember } from '../src/operation/cluster/members.ts'
 import { toCommand } from '../src/sessions.ts'
 import { type Host, memberAt, operatorScenario } from './support/data-center.ts'
 import { copyOf, FOUNDERS, keysOn, Operator, ownOf } from './support/operator.ts'

@@ -2,7 +2,7 @@
 import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { realClock } from '../../part6/src/operation/transport.ts'
+import { realClock } from '../../part6/src/operation/http/transport.ts'
 import { ConsensusModule } from '../../part6/src/raft.ts'
 import { KeyValueService } from '../../part6/src/service.ts'
 import { toCommand } from '../../part6/src/sessions.ts'

@@ -12,7 +12,7 @@ export async function startHttpCluster(
   size: number,
   options: object = {},
 ) {
-  const { startServer } = await import(join(ROOT, part, 'src/operation/serve.ts'))
+  const { startServer } = await import(join(ROOT, part, 'src/operation/node/serve.ts'))
   const folder = mkdtempSync(join(tmpdir(), 'raft-serving-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const ports = await freePorts(2 * size)

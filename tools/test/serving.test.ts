@@ -106,7 +106,7 @@ test.each(['part5', 'part6', 'part7'])(
 test.each(['part4', 'part5', 'part6', 'part7'])(
   '%s sends keep-alives on its log stream',
   async (part) => {
-    const { LogFeed } = await import(join(ROOT, part, 'src/operation/feed.ts'))
+    const { LogFeed } = await import(join(ROOT, part, 'src/operation/http/feed.ts'))
     vi.useFakeTimers()
     onTestFinished(() => void vi.useRealTimers())
     const unfollow = vi.fn()

@@ -18,7 +18,7 @@ import * as fc from 'fast-check'
 import { seeded } from 'tools/harness'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import type { LogEntry, Position } from '../../src/raft.ts'
-import { SnapshotFileReader } from '../../src/snapshot-file.ts'
+import { SnapshotFileReader } from '../../src/storage/snapshot-file.ts'
 import { FileStorage, type PersistentState, StorageError } from '../../src/storage.ts'
 import { skipFsync } from '../support/skip-fsync.ts'
 

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { Configurations } from '../../src/configuration.ts'
-import { formatMember, type Member } from '../../src/operation/members.ts'
+import { formatMember, type Member } from '../../src/operation/cluster/members.ts'
 import {
   CliProcess,
   eventually,

@@ -9,7 +9,7 @@ import { text } from 'node:stream/consumers'
 import { freePorts } from 'tools/testing'
 import { request } from 'undici'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
-import type { Member } from '../../src/operation/members.ts'
+import type { Member } from '../../src/operation/cluster/members.ts'
 import { FileStorage } from '../../src/storage.ts'
 import {
   CliProcess,

@@ -6,7 +6,7 @@ import { createServer, type Server, Socket } from 'node:net'
 import { promisify } from 'node:util'
 import * as grpc from '@grpc/grpc-js'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { limitHandshakes } from '../../src/handshake.ts'
+import { limitHandshakes } from '../../src/rpc/handshake.ts'
 
 async function connectTo(
   server: Server,

@@ -6,8 +6,8 @@ import type { AddressInfo } from 'node:net'
 import { PassThrough } from 'node:stream'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { expect, onTestFinished, test } from 'vitest'
-import { toRequestListener } from '../../src/operation/listen.ts'
-import { textReply } from '../../src/operation/reply.ts'
+import { toRequestListener } from '../../src/operation/http/listen.ts'
+import { textReply } from '../../src/operation/http/reply.ts'
 import { createRequestHead, HttpFixture, readError } from '../support/http-fixture.ts'
 
 test('a follower redirects to the leader, preserving the path and query', async () => {

@@ -1,7 +1,7 @@
 // @module-tag real-time
 /** Host and Origin checks, CORS and authentication over HTTP. */
 import { expect, test } from 'vitest'
-import { parseOrigin } from '../../src/operation/options.ts'
+import { parseOrigin } from '../../src/operation/cli/options.ts'
 import { HttpFixture, headers, readError } from '../support/http-fixture.ts'
 
 test('an unknown Host is rejected, to prevent DNS rebinding', async () => {

@@ -17,14 +17,18 @@ import { pino } from 'pino'
 import { freePorts } from 'tools/testing'
 import { request } from 'undici'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import {
+  type Member,
+  parseMember,
+  toRaftMember,
+} from '../../src/operation/cluster/members.ts'
+import type { MembershipView } from '../../src/operation/cluster/membership.ts'
 import { StartError } from '../../src/operation/errors.ts'
-import { type Member, parseMember, toRaftMember } from '../../src/operation/members.ts'
-import type { MembershipView } from '../../src/operation/membership.ts'
 import {
   type KeyValueServer,
   type ServeOptions,
   startServer,
-} from '../../src/operation/serve.ts'
+} from '../../src/operation/node/serve.ts'
 import { FileStorage } from '../../src/storage.ts'
 
 /** Addresses for two servers. The first one forms the initial cluster. */

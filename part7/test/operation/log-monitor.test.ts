@@ -2,8 +2,8 @@ import { cpSync, existsSync, mkdtempSync, renameSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { LogMonitor } from '../../src/operation/log-monitor.ts'
-import { SnapshotControls } from '../../src/operation/snapshot-controls.ts'
+import { LogMonitor } from '../../src/operation/node/log-monitor.ts'
+import { SnapshotControls } from '../../src/operation/node/snapshot-controls.ts'
 import { FileStorage } from '../../src/storage.ts'
 
 function replace(file: string) {

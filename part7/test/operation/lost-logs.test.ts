@@ -7,8 +7,8 @@ import { join } from 'node:path'
 import { silentLogger } from 'tools/simulator'
 import { freePorts } from 'tools/testing'
 import { expect, onTestFinished, test } from 'vitest'
-import { parseMembers } from '../../src/operation/members.ts'
-import { startServer } from '../../src/operation/serve.ts'
+import { parseMembers } from '../../src/operation/cluster/members.ts'
+import { startServer } from '../../src/operation/node/serve.ts'
 
 const POLLING = { timeout: 30_000 }
 

@@ -1,7 +1,7 @@
 import { realClock } from 'tools/simulator'
 import { expect, test } from 'vitest'
-import { toRaftMember } from '../../src/operation/members.ts'
-import { checkNewAddress } from '../../src/operation/peer-checks.ts'
+import { toRaftMember } from '../../src/operation/cluster/members.ts'
+import { checkNewAddress } from '../../src/operation/node/peer-checks.ts'
 
 test.each([
   ['accepts a member that keeps receiving entries', 0, null],

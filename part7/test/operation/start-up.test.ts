@@ -1,7 +1,7 @@
 /** The table in docs/start-up.md, row by row, for server 2. */
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { decide, type Facts, type Peer } from '../../src/operation/start-up.ts'
+import { decide, type Facts, type Peer } from '../../src/operation/node/start-up.ts'
 import { memberAt } from '../support/data-center.ts'
 
 const BLANK: Facts = {

@@ -19,7 +19,7 @@ import { seeded } from 'tools/harness'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { EMPTY_CONFIGURATION } from '../../src/configuration.ts'
 import type { LogEntry, Position } from '../../src/raft.ts'
-import { SnapshotFileReader } from '../../src/snapshot-file.ts'
+import { SnapshotFileReader } from '../../src/storage/snapshot-file.ts'
 import { FileStorage, type PersistentState, StorageError } from '../../src/storage.ts'
 import { skipFsync } from '../support/skip-fsync.ts'
 

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { generate } from 'selfsigned'
-import type { TlsFiles } from '../../src/operation/tls.ts'
+import type { TlsFiles } from '../../src/operation/cluster/tls.ts'
 
 type KeyType = 'ec' | 'rsa'
 

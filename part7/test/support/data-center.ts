@@ -12,10 +12,10 @@ import {
   type ServerView,
   Simulation,
 } from 'tools/simulator'
-import { Admin } from '../../src/operation/admin.ts'
+import type { Member } from '../../src/operation/cluster/members.ts'
 import { StartError } from '../../src/operation/errors.ts'
-import type { Member } from '../../src/operation/members.ts'
-import type { HttpRequest } from '../../src/operation/transport.ts'
+import { Admin } from '../../src/operation/http/admin.ts'
+import type { HttpRequest } from '../../src/operation/http/transport.ts'
 import { part } from '../lab.ts'
 import {
   type CommandLine,

@@ -1,6 +1,6 @@
 /** The steps of docs/running.md, in a simulated data center. */
 import { expect } from 'vitest'
-import type { Member } from '../../src/operation/members.ts'
+import type { Member } from '../../src/operation/cluster/members.ts'
 import { type DataCenter, type Host, logSummaryOf, memberAt } from './data-center.ts'
 import { copyDisk, pairsOf, replayDisk, restoreDisk } from './disks.ts'
 import { type CommandLine, Directory } from './simulated-process.ts'

@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { freePorts, runHere, START_SCRIPT } from 'tools/testing'
 import { request } from 'undici'
-import { formatMember, type Member } from '../../src/operation/members.ts'
+import { formatMember, type Member } from '../../src/operation/cluster/members.ts'
 
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url))
 const MAIN = fileURLToPath(new URL('../../src/operation/main.ts', import.meta.url))

@@ -11,7 +11,7 @@ import { request } from 'undici'
 import { onTestFinished } from 'vitest'
 import { KeyValueClient, UnknownOutcome } from '../../src/client.ts'
 import type { Operation } from '../../src/kv.ts'
-import { HttpTransport, realClock } from '../../src/operation/transport.ts'
+import { HttpTransport, realClock } from '../../src/operation/http/transport.ts'
 import { eventually, ProcessCluster } from './process-cluster.ts'
 import { Recorder } from './recorder.ts'
 

@@ -3,22 +3,28 @@
  * data directory, and runs the real start-up decisions and identity checks.
  */
 import type { Clock, ServerDependencies } from 'tools/simulator'
-import { IdentityCheck, type RequestHeader } from '../../src/cluster-identity.ts'
 import type { Peer } from '../../src/messages.ts'
-import { Bootstrap } from '../../src/operation/bootstrap.ts'
-import { StoredIdentity } from '../../src/operation/identity.ts'
+import { StoredIdentity } from '../../src/operation/cluster/identity.ts'
 import {
   fromRaftMember,
   type Member,
   parseMemberJson,
   toRaftMember,
-} from '../../src/operation/members.ts'
-import { Membership, type MembershipAnswer } from '../../src/operation/membership.ts'
-import { checkNewAddress, type PeerNetwork } from '../../src/operation/peer-checks.ts'
-import { LocalMember } from '../../src/operation/self.ts'
-import { StatusTracker } from '../../src/operation/status.ts'
-import type { HttpRequest } from '../../src/operation/transport.ts'
+} from '../../src/operation/cluster/members.ts'
+import {
+  Membership,
+  type MembershipAnswer,
+} from '../../src/operation/cluster/membership.ts'
+import type { HttpRequest } from '../../src/operation/http/transport.ts'
+import { Bootstrap } from '../../src/operation/node/bootstrap.ts'
+import {
+  checkNewAddress,
+  type PeerNetwork,
+} from '../../src/operation/node/peer-checks.ts'
+import { LocalMember } from '../../src/operation/node/self.ts'
+import { StatusTracker } from '../../src/operation/node/status.ts'
 import { ConsensusModule } from '../../src/raft.ts'
+import { IdentityCheck, type RequestHeader } from '../../src/rpc/cluster-identity.ts'
 import { MemoryStorage } from '../../src/storage.ts'
 import { KeyValueNode, part } from '../lab.ts'
 

@@ -27,7 +27,7 @@ const PREBUILT_MODULES: Record<string, Record<string, unknown>> = import.meta.gl
   { eager: true },
 )
 /** Imports that the storage code needs for file access, which never happens here. */
-const NODE_IMPORT = /^(node:|\.\/platform\.ts$)/
+const NODE_IMPORT = /^node:|\/platform\.ts$/
 
 /**
  * @param evaluate runs JavaScript source.

@@ -12,7 +12,7 @@ const RAFT_FILE = 'src/raft.ts'
 const SERVICE_FILE = 'src/service.ts'
 /** These run on real machines only. A client may also `await`. */
 const UNSIMULATED_PATH =
-  /^src\/(operation\/|(server|client|platform|storage[\w-]*)\.ts$)/
+  /^src\/(operation\/|(server|client)\.ts$|(storage\/)?(platform|storage[\w-]*)\.ts$)/
 
 const TYPE_IMPORT = /^(import|export) type\b[^'"=]*['"]/gm
 const COMMENT_LINE = /^\s*(\/\/|\/?\*).*/gm

@@ -2,6 +2,7 @@
 const GROUP_PATTERNS = [
   /^src\/raft\.ts$/,
   /^src\/[^/]*$/,
+  /^src\/(?!operation\/)/,
   /^src\//,
   /\.proto$/,
   /^README/,

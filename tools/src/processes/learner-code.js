@@ -14,7 +14,7 @@ const LOSSY_CATCH =
   /\bcatch \((\w+)(?:: \w+)?\) \{(?=[^}]*(?:new St(?:art|orage)Error|onError)\()/g
 
 /** Code that we provide, whose errors are about the machine or the command line. */
-const OPERATION_FILE = /^(operation\/|platform\.ts$)/
+const OPERATION_FILE = /^(operation\/|storage\/platform\.ts$)/
 
 /**
  * Keeps every line's number.

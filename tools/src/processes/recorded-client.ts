@@ -89,7 +89,9 @@ export interface PartClients {
 export async function loadClients({ folder }: ServerProgram): Promise<PartClients> {
   const importFile = (file: string) => import(pathToFileURL(join(folder, file)).href)
   const client = (await importFile('src/client.ts')) as ClientModule
-  const transport = (await importFile('src/operation/transport.ts')) as TransportModule
+  const transport = (await importFile(
+    'src/operation/http/transport.ts',
+  )) as TransportModule
   const recorder = (await importFile(RECORDER_FILE)) as RecorderModule
   const { part } = (await importFile('test/lab.ts')) as SimulatorModule
   const { draw } = part.clients

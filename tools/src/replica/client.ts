@@ -6,7 +6,7 @@ import {
   type Transport,
   UnknownOutcome,
 } from '../../../part7/src/client.ts'
-import { realClock } from '../../../part7/src/operation/transport.ts'
+import { realClock } from '../../../part7/src/operation/http/transport.ts'
 import { CallQueue } from './call-queue.ts'
 import { decode, encode, encodeCommand } from './encoding.ts'
 import { ApplyError, discardIfPromise } from './machine.ts'

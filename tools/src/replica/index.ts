@@ -1,7 +1,7 @@
 /** `raft-tutorial/replica`: a part 7 server in your program, running your state machine. */
 import { EventEmitter, once, setMaxListeners } from 'node:events'
 import { NotDone } from '../../../part7/src/client.ts'
-import { startServer } from '../../../part7/src/operation/serve.ts'
+import { startServer } from '../../../part7/src/operation/node/serve.ts'
 import { checkQuery, ReplicaClient, STOPPED } from './client.ts'
 import { encode, machineId } from './encoding.ts'
 import { translateLogLine } from './log-lines.ts'

@@ -2,8 +2,11 @@
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { guardClock } from '../../../part7/src/operation/embedding.ts'
-import type { KeyValueServer, ServeOptions } from '../../../part7/src/operation/serve.ts'
-import { realClock } from '../../../part7/src/operation/transport.ts'
+import { realClock } from '../../../part7/src/operation/http/transport.ts'
+import type {
+  KeyValueServer,
+  ServeOptions,
+} from '../../../part7/src/operation/node/serve.ts'
 import { logFinalCheck } from './final-check.ts'
 import { LoggedChecks } from './logged-checks.ts'
 import { type CheckEntry, type StoreEvents, toCheckOperation } from './machine-store.ts'

@@ -3,17 +3,17 @@ import { resolve } from 'node:path'
 import { type Logger, pino } from 'pino'
 import { z } from 'zod'
 import {
+  MIN_ELECTION_TIMEOUT_MS,
+  parseOrigin,
+} from '../../../part7/src/operation/cli/options.ts'
+import {
   areAllLoopback,
   isLoopback,
   parseMembers,
-} from '../../../part7/src/operation/members.ts'
-import {
-  MIN_ELECTION_TIMEOUT_MS,
-  parseOrigin,
-} from '../../../part7/src/operation/options.ts'
+} from '../../../part7/src/operation/cluster/members.ts'
+import { readSecrets } from '../../../part7/src/operation/cluster/tls.ts'
+import type { ServeOptions } from '../../../part7/src/operation/node/serve.ts'
 import { escapeControls } from '../../../part7/src/operation/print.ts'
-import type { ServeOptions } from '../../../part7/src/operation/serve.ts'
-import { readSecrets } from '../../../part7/src/operation/tls.ts'
 import { discardIfPromise } from './machine.ts'
 import { callback, parseOptions } from './parse-options.ts'
 import { kindOf } from './plain-data.ts'

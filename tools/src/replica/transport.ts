@@ -1,12 +1,15 @@
 /** Carries a replica's requests: by a call to its own server, and by HTTP to the leader. */
 import type { Asked, Reply, SendOptions } from '../../../part7/src/client.ts'
+import { readSecrets } from '../../../part7/src/operation/cluster/tls.ts'
 import { forwardingPrefix } from '../../../part7/src/operation/embedding.ts'
-import type { KeyValueServer, ServeOptions } from '../../../part7/src/operation/serve.ts'
-import { readSecrets } from '../../../part7/src/operation/tls.ts'
 import {
   type HttpRequest,
   HttpTransport,
-} from '../../../part7/src/operation/transport.ts'
+} from '../../../part7/src/operation/http/transport.ts'
+import type {
+  KeyValueServer,
+  ServeOptions,
+} from '../../../part7/src/operation/node/serve.ts'
 import type { Answer } from '../../../part7/src/service.ts'
 import type { Warnings } from './warnings.ts'
 

@@ -36,7 +36,7 @@ const copySample = (writer: string) => {
 }
 
 async function startPart(part: string, folder: string, joinAddresses: string[] = []) {
-  const { startServer } = await import(join(ROOT, part, 'src/operation/serve.ts'))
+  const { startServer } = await import(join(ROOT, part, 'src/operation/node/serve.ts'))
   const [raft, http] = await freePorts(2)
   const id = joinAddresses.length
   const self = { id, raft: `127.0.0.1:${raft}`, http: `127.0.0.1:${http}` }

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { pino } from 'pino'
 import { onTestFinished, vi } from 'vitest'
 import type { Operation } from '../../../part7/src/kv.ts'
-import { realClock } from '../../../part7/src/operation/transport.ts'
+import { realClock } from '../../../part7/src/operation/http/transport.ts'
 import { encode } from '../../src/replica/encoding.ts'
 import { LoggedChecks } from '../../src/replica/logged-checks.ts'
 import {

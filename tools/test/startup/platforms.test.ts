@@ -82,7 +82,7 @@ describe('on Windows', { timeout: TIMEOUT_MS }, () => {
     ]
     const windows = `{
       const { platform } = process
-      const get = () => new Error().stack.split('\\n')[2].includes('/src/platform.ts') ? 'win32' : platform
+      const get = () => new Error().stack.split('\\n')[2].includes('/src/storage/platform.ts') ? 'win32' : platform
       Object.defineProperty(process, 'platform', { get })
       const { openSync } = fs
       fs.openSync = (path, flags, mode) =>

@@ -1,0 +1,64 @@
+/** The CLI commands that inspect and control one server. */
+import type { Command } from 'commander'
+import { printDone, printLine } from '../print.ts'
+import {
+  type ClientCommandOptions,
+  fetchAppliedChanges,
+  formatChange,
+  parseResponse,
+  requestFromServer,
+} from './ask.ts'
+import { defineClientCommand } from './command-options.ts'
+
+export function addAdminCommands(program: Command): void {
+  defineClientCommand(
+    program,
+    'count [key]',
+    'count the changes that a server has applied, optionally for one key',
+  ).action(async (key: string | undefined, options: ClientCommandOptions) => {
+    const changes = await fetchAppliedChanges(options, key)
+    printLine(
+      options.json ? JSON.stringify({ count: changes.length }) : `${changes.length}`,
+    )
+  })
+
+  defineClientCommand(
+    program,
+    'print [key]',
+    'print the changes that this server has applied, in order',
+  ).action(async (key: string | undefined, options: ClientCommandOptions) => {
+    for (const change of await fetchAppliedChanges(options, key)) {
+      printLine(options.json ? JSON.stringify(change) : formatChange(change))
+    }
+  })
+
+  defineClientCommand(
+    program,
+    'status',
+    'print the state of a server and its peers',
+  ).action(async (options: ClientCommandOptions) => {
+    const status = parseResponse(
+      await requestFromServer(options, 'GET', '/status'),
+      options,
+    )
+    printLine(JSON.stringify(status, null, options.json ? undefined : 2))
+  })
+
+  defineClientCommand(program, 'block', 'isolate a server from its peers').action(
+    async (options: ClientCommandOptions) => {
+      const response = await requestFromServer(options, 'POST', '/block')
+      printDone(
+        options.json ? response : `${options.server[0]} is isolated from its peers`,
+      )
+    },
+  )
+
+  defineClientCommand(program, 'unblock', 'reconnect a server to its peers').action(
+    async (options: ClientCommandOptions) => {
+      const response = await requestFromServer(options, 'POST', '/unblock')
+      printDone(
+        options.json ? response : `${options.server[0]} is reconnected to its peers`,
+      )
+    },
+  )
+}

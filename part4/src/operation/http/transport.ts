@@ -1,0 +1,232 @@
+/** A client's real-world dependencies: an HTTP transport and a clock. */
+import { StringDecoder } from 'node:string_decoder'
+import { Agent, type Dispatcher } from 'undici'
+import type { Reply, SendOptions, Transport } from '../../client.ts'
+import type { Condition, Operation, Pair, Result } from '../../kv.ts'
+import type { Clock } from '../../messages.ts'
+
+/** A monotonic clock, in milliseconds since the process started. */
+export const realClock: Clock = {
+  now: () => performance.now(),
+  setTimeout(callback, ms) {
+    // Run right after this event loop turn. Node's setTimeout would wait 1 ms.
+    return ms === 0 ? setImmediate(callback) : setTimeout(callback, ms)
+  },
+  clearTimeout(timer) {
+    // Both kinds of timer are disposable.
+    if (timer) (timer as Disposable)[Symbol.dispose]()
+  },
+}
+
+/** A server that doesn't accept a connection within this time counts as unreachable. */
+const CONNECT_TIMEOUT_MS = 2_000
+/** The client asks for the list of servers again only after this request has ended. */
+const DISCOVERY_TIMEOUT_MS = 5_000
+
+type Response = Dispatcher.ResponseData
+
+export interface HttpRequest {
+  readonly method: 'GET' | 'PUT' | 'POST' | 'DELETE'
+  readonly path: string
+  readonly headers?: Readonly<Record<string, string>>
+  readonly body?: string
+}
+
+/** Servers are addressed by host:port. */
+export class HttpTransport implements Transport {
+  private readonly agent = new Agent({ connect: { timeout: CONNECT_TIMEOUT_MS } })
+
+  async send(
+    server: string,
+    operation: Operation,
+    { signal, onProgress, stale }: SendOptions,
+  ): Promise<Reply> {
+    const request = toHttpRequest(operation, stale)
+    try {
+      const response = await this.request(server, request, signal)
+      return await readReply(response, operation, onProgress)
+    } catch (error) {
+      return classifyRequestError(error as Error & { code?: string }, server, signal)
+    }
+  }
+
+  async servers(server: string): Promise<readonly string[]> {
+    const request = { method: 'GET', path: '/status' } as const
+    const signal = AbortSignal.timeout(DISCOVERY_TIMEOUT_MS)
+    const response = await this.request(server, request, signal)
+    const { members } = (await response.body.json()) as Status
+    return members.map(({ http }) => http)
+  }
+
+  /** Sends a raw request. @throws if there is no response. */
+  request(
+    server: string,
+    { method, path, headers = {}, body }: HttpRequest,
+    signal?: AbortSignal,
+  ): Promise<Response> {
+    return this.agent.request({
+      origin: `http://${server}`,
+      path,
+      method,
+      headers,
+      body: body ?? null,
+      ...(signal && { signal }),
+    })
+  }
+
+  close(): Promise<void> {
+    return this.agent.destroy()
+  }
+}
+
+/** The fields of `GET /status` that a client uses. */
+interface Status {
+  readonly members: readonly { readonly http: string }[]
+}
+
+function toHttpRequest(operation: Operation, stale: boolean): HttpRequest {
+  assertWellFormed('prefix' in operation ? operation.prefix : operation.key)
+  if ('value' in operation) assertWellFormed(operation.value)
+  if (operation.op === 'list') {
+    const query = new URLSearchParams({ prefix: operation.prefix })
+    if (operation.limit !== undefined) query.set('limit', String(operation.limit))
+    if (stale) query.set('consistency', 'stale')
+    return { method: 'GET', path: `/kv?${query}` }
+  }
+  const headers = operation.if ? conditionHeaders(operation.if) : {}
+  const query = stale ? '?consistency=stale' : ''
+  const path = `/kv/${encodeURIComponent(operation.key)}${query}`
+  const request = { method: METHODS[operation.op], path, headers }
+  return 'value' in operation ? { ...request, body: operation.value } : request
+}
+
+const METHODS = { get: 'GET', put: 'PUT', append: 'POST', delete: 'DELETE' } as const
+
+/** @throws RangeError if encoding as UTF-8 would alter the string. */
+function assertWellFormed(text: string): void {
+  if (text.isWellFormed()) return
+  throw new RangeError('over HTTP, keys and values must be well-formed Unicode text')
+}
+
+/** @throws RangeError when HTTP cannot express the condition. */
+function conditionHeaders(condition: Condition): Record<string, string> {
+  if ('absent' in condition) return { 'If-None-Match': '*' }
+  if ('version' in condition) return { 'If-Match': `"${condition.version}"` }
+  throw new RangeError('over HTTP, a condition must be `version` or `absent`')
+}
+
+/** Translates a server's response. Reads the whole body to free the connection. */
+async function readReply(
+  { statusCode, headers, body }: Response,
+  operation: Operation,
+  onProgress?: () => void,
+): Promise<Reply> {
+  const chunks = decodeBody(body, onProgress)
+  if (statusCode === 200 && operation.op === 'list')
+    return done({ kind: 'listed', pairs: await readPairs(chunks) })
+  let text = ''
+  for await (const chunk of chunks) text += chunk
+  if (statusCode === 200) return done(parseResult(text, headers, operation))
+  if (statusCode === 307) {
+    const { host } = new URL(String(headers.location))
+    return { outcome: 'not done', reason: 'it is not the leader', leader: host }
+  }
+  const { error, version = null, bytes } = parseErrorBody(text)
+  const reason = error ?? `the server responded with ${statusCode}`
+  if (statusCode === 404 && canReturnAbsent(operation)) return done({ kind: 'absent' })
+  if (statusCode === 412) return done({ kind: 'mismatch', version })
+  // Without `bytes`, the request body itself was too long and nothing was executed.
+  if (statusCode === 413 && bytes !== undefined) return done({ kind: 'too long', bytes })
+  if (statusCode === 503) return { outcome: 'not done', reason, leader: null }
+  // The request was rejected before it had any effect.
+  if (statusCode < 500)
+    return { outcome: 'not done', reason, leader: null, isFinal: true }
+  return { outcome: 'unknown', reason }
+}
+
+/** Yields the text as it arrives. Unlike `body.text()`, it keeps a byte order mark. */
+async function* decodeBody(
+  body: AsyncIterable<Buffer>,
+  onProgress?: () => void,
+): AsyncIterable<string> {
+  const decoder = new StringDecoder()
+  for await (const chunk of body) {
+    onProgress?.()
+    yield decoder.write(chunk)
+  }
+}
+
+/** Parses a list line by line, because all of it may not fit in one string. */
+async function readPairs(chunks: AsyncIterable<string>): Promise<Pair[]> {
+  const pairs: Pair[] = []
+  let partialLine = ''
+  for await (const chunk of chunks) {
+    const lines = chunk.split('\n')
+    lines[0] = partialLine + lines[0]
+    partialLine = lines.pop() as string
+    for (const line of lines) if (line !== '') pairs.push(JSON.parse(line))
+  }
+  return partialLine === '' ? pairs : [...pairs, JSON.parse(partialLine)]
+}
+
+function done(result: Result): Reply {
+  return { outcome: 'done', result }
+}
+
+function canReturnAbsent({ op }: Operation): boolean {
+  return op === 'get' || op === 'delete'
+}
+
+function parseResult(
+  text: string,
+  headers: Response['headers'],
+  { op }: Operation,
+): Result {
+  if (op === 'get') {
+    const version = Number(String(headers.etag).slice(1, -1))
+    return { kind: 'found', value: text, version }
+  }
+  // A result that was sent whole has its own `kind`.
+  return { kind: 'changed', ...JSON.parse(text) }
+}
+
+/** Returns an empty object if the body didn't come from one of our servers. */
+export function parseErrorBody(text: string): {
+  error?: string
+  version?: number
+  bytes?: number
+} {
+  try {
+    return JSON.parse(text) ?? {}
+  } catch {
+    return {}
+  }
+}
+
+/** Errors that mean we never connected, so nothing was sent. */
+const UNREACHABLE_CODES = new Set([
+  'ECONNREFUSED',
+  'EHOSTUNREACH',
+  'ENETUNREACH',
+  'ENOTFOUND',
+  'EAI_AGAIN',
+  'UND_ERR_CONNECT_TIMEOUT',
+])
+
+export function classifyRequestError(
+  error: Error & { readonly code?: string; readonly syscall?: string },
+  server: string,
+  signal: AbortSignal,
+): Exclude<Reply, { outcome: 'done' }> {
+  if (error instanceof RangeError) throw error
+  // The same errors can also end an open connection, after the request was sent.
+  const wasOpen = error.syscall === 'read' || error.syscall === 'write'
+  if (UNREACHABLE_CODES.has(error.code ?? '') && !wasOpen) {
+    const reason = `${server} cannot be reached (${error.code})`
+    return { outcome: 'not done', reason, leader: null }
+  }
+  const reason = signal.aborted
+    ? `${server} did not respond in time`
+    : `${server} dropped the connection (${error.message})`
+  return { outcome: 'unknown', reason }
+}
