@@ -235,7 +235,7 @@ export class KeyValueClient {
         const leader = reply.outcome === 'not done' ? reply.leader : null
         if (leader === null) this.moveToBack(server)
         else this.follow(server, leader)
-        if (signal.aborted || !mayRepeat(operation, reply)) throw failureFor(reply)
+        if (signal.aborted || !isSafeToRetry(operation, reply)) throw failureFor(reply)
         // Back off if servers redirect in a loop, each naming another as the leader.
         redirects = leader === null ? 0 : redirects + 1
         if (leader !== null && redirects < this.servers.length) continue
@@ -311,7 +311,7 @@ type Failure = Exclude<Reply, { outcome: 'done' }>
 /**
  * The lesson of this part: an operation that got no response may still have executed.
  */
-function mayRepeat(operation: Operation, reply: Failure): boolean {
+function isSafeToRetry(operation: Operation, reply: Failure): boolean {
   return reply.outcome === 'unknown' ? isRead(operation) : !reply.isFinal
 }
 

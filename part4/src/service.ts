@@ -1,6 +1,6 @@
 /**
  * Connects clients to the ConsensusModule. An operation is submitted to the log and
- * answered when its entry is applied (§8).
+ * gets its response when its entry is applied (§8).
  *
  * Every response has one of three outcomes. "Done" means that the operation executed.
  * "Not done" means that it did not and never will, so it is safe to retry. "Unknown"
@@ -74,7 +74,7 @@ interface Proposal {
 }
 
 interface Client {
-  readonly onAnswer: (answer: Answer) => void
+  readonly sendResponse: (response: Answer) => void
   readonly timer: unknown
 }
 
@@ -114,23 +114,23 @@ export class KeyValueService {
    * Submits an operation to the log. Even reads go through it, because this server's
    * state could be stale without its knowing. The log puts all operations in one order.
    *
-   * @param onAnswer called once, possibly before this returns. It must not call back
+   * @param sendResponse called once, possibly before this returns. It must not call back
    * into the service.
    * @returns a function that cancels the response, for when the client disconnects.
    * @throws ImpossibleOperation
    */
-  request(operation: Operation, onAnswer: (answer: Answer) => void): () => void {
+  request(operation: Operation, sendResponse: (response: Answer) => void): () => void {
     const problem = faultOf(operation)
     if (problem) throw new ImpossibleOperation(problem)
     const command = toCommand(operation)
     const { isLeader, leaderId, term } = this.consensus().report()
     if (isLeader && !this.hasRoomFor(command)) {
-      onAnswer(notDone('too many operations are waiting'))
+      sendResponse(notDone('too many operations are waiting'))
       return () => {}
     }
     const index = this.consensus().submit(command)
     if (index === null) {
-      onAnswer(notDone('this server is not the leader', leaderId))
+      sendResponse(notDone('this server is not the leader', leaderId))
       return () => {}
     }
     const proposal: Proposal = {
@@ -139,9 +139,9 @@ export class KeyValueService {
       term,
       length: command.length,
       client: {
-        onAnswer,
+        sendResponse,
         timer: this.clock.setTimeout(() => {
-          this.answer(
+          this.respondTo(
             proposal,
             unknown(`it was not committed within ${this.timeoutMs} ms`),
           )
@@ -155,7 +155,7 @@ export class KeyValueService {
   }
 
   /** Why this server cannot accept an operation, or null if it can. */
-  refusalOf(): NotDone | null {
+  readRejection(): NotDone | null {
     const { isLeader, leaderId } = this.consensus().report()
     return isLeader ? null : notDone('this server is not the leader', leaderId)
   }
@@ -183,8 +183,9 @@ export class KeyValueService {
       isRead(operation) && !proposal?.client ? null : this.store.apply(operation, index)
     if (!proposal) return
     this.queuedLength -= proposal.length
-    if (!isOurs) this.answer(proposal, notDone('another entry was applied at its index'))
-    else if (result) this.answer(proposal, { outcome: 'done', result })
+    if (!isOurs)
+      this.respondTo(proposal, notDone('another entry was applied at its index'))
+    else if (result) this.respondTo(proposal, { outcome: 'done', result })
   }
 
   /**
@@ -201,7 +202,7 @@ export class KeyValueService {
     const proposals = this.proposalQueue
     this.proposalQueue = []
     this.queuedLength = 0
-    for (const proposal of proposals) this.answer(proposal, unknown(reason))
+    for (const proposal of proposals) this.respondTo(proposal, unknown(reason))
   }
 
   /**
@@ -214,10 +215,10 @@ export class KeyValueService {
     )
   }
 
-  private answer(proposal: Proposal, answer: Answer): void {
+  private respondTo(proposal: Proposal, response: Answer): void {
     const { client } = proposal
     this.forgetClient(proposal)
-    client?.onAnswer(answer)
+    client?.sendResponse(response)
   }
 
   private forgetClient(proposal: Proposal): void {

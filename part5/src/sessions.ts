@@ -3,7 +3,7 @@
  * matter how often, where or how late it is retried (§8; thesis §6.3).
  *
  * A client registers and then gives each operation a sequence number. The state machine
- * caches each client's responses, and answers a duplicate from the cache. Sessions are
+ * caches each client's responses, and serves a duplicate from the cache. Sessions are
  * derived from the log alone, so all servers agree on them, even after a crash or a
  * failover.
  *
@@ -70,14 +70,14 @@ interface Session {
   usedAt: number
   acknowledged: number
   /** Cached responses after `acknowledged`, in order. Undefined if not executed yet. */
-  readonly answers: (CachedResponse | undefined)[]
+  readonly responseCache: (CachedResponse | undefined)[]
   bytes: number
 }
 
 /** A cached response and the fingerprint of its operation. */
 interface CachedResponse {
   readonly result: StoreResult
-  readonly print: number
+  readonly opFingerprint: number
 }
 
 /** The state machine: a KeyValueStore plus its clients' sessions. */
@@ -133,7 +133,7 @@ export class Sessions {
         client: index,
         usedAt: this.time,
         acknowledged: 0,
-        answers: [],
+        responseCache: [],
         bytes: 0,
       })
       this.lruNodes.set(index, node)
@@ -154,14 +154,14 @@ export class Sessions {
     this.acknowledge(session, Math.max(acknowledged, serial - this.limits.window))
     const position = serial - session.acknowledged - 1
     if (position < 0) return { kind: 'too old' }
-    const cached = session.answers[position]
+    const cached = session.responseCache[position]
     const requestFingerprint = fingerprint(change)
     if (cached)
-      return cached.print === requestFingerprint
+      return cached.opFingerprint === requestFingerprint
         ? cached.result
         : { kind: 'other operation' }
     const result = this.store.apply(change, index)
-    session.answers[position] = { result, print: requestFingerprint }
+    session.responseCache[position] = { result, opFingerprint: requestFingerprint }
     this.count(session, responseBytes(result))
     return result
   }
@@ -175,8 +175,8 @@ export class Sessions {
   }
 
   private acknowledge(session: Session, serial: number): void {
-    while (session.answers.length > 0 && session.acknowledged < serial) {
-      const cached = session.answers.shift()
+    while (session.responseCache.length > 0 && session.acknowledged < serial) {
+      const cached = session.responseCache.shift()
       if (cached) this.count(session, -responseBytes(cached.result))
       session.acknowledged += 1
     }

@@ -23,7 +23,7 @@ import type {
 import { ConsensusModule, type ConsensusModuleOptions } from './raft.ts'
 import { limitHandshakes } from './rpc/handshake.ts'
 import { type Message, RpcCodec, type RpcMethod } from './rpc/rpc-codec.ts'
-import { type EncodedMessage, MessageStream, type Piece } from './rpc/stream.ts'
+import { type EncodedMessage, MessageStream, type StreamChunk } from './rpc/stream.ts'
 
 export type { Message } from './rpc/rpc-codec.ts'
 
@@ -68,7 +68,7 @@ export interface ServerOptions extends Omit<ConsensusModuleOptions, 'peers'> {
 
 /** The client that grpc-js generates from raft.proto. */
 interface TransportClient extends grpc.Client {
-  Open(metadata: grpc.Metadata): grpc.ClientDuplexStream<Piece, Piece>
+  Open(metadata: grpc.Metadata): grpc.ClientDuplexStream<StreamChunk, StreamChunk>
 }
 
 /** Handles a request. It either returns the reply or passes it to `onReply` later. */
@@ -134,7 +134,8 @@ export class Server {
     }
     codec.assertDeclared(Object.keys(this.handlers) as RpcMethod[])
     this.grpcServer.addService(codec.Transport.service, {
-      Open: (duplex: grpc.ServerDuplexStream<Piece, Piece>) => this.serve(duplex),
+      Open: (duplex: grpc.ServerDuplexStream<StreamChunk, StreamChunk>) =>
+        this.serve(duplex),
     })
   }
 
@@ -296,7 +297,7 @@ export class Server {
     request.onReply(args)
   }
 
-  private serve(duplex: grpc.ServerDuplexStream<Piece, Piece>): void {
+  private serve(duplex: grpc.ServerDuplexStream<StreamChunk, StreamChunk>): void {
     const from = Number(duplex.metadata.get('rpc-from')[0])
     duplex.on('error', () => {}) // The peer will open a new stream.
     duplex.on('end', () => duplex.end())

@@ -1,8 +1,8 @@
 /**
- * Connects clients to the ConsensusModule. A write is submitted to the log and answered
- * when its entry is applied. A read needs no entry: with ReadIndex, it is served once
- * the leader has confirmed its leadership and the state includes every write that
- * completed before the read arrived (§8).
+ * Connects clients to the ConsensusModule. A write is submitted to the log, and gets its
+ * response when its entry is applied. A read needs no entry: with ReadIndex, it is
+ * served once the leader has confirmed its leadership and the state includes every write
+ * that completed before the read arrived (§8).
  *
  * Every response has one of three outcomes. "Done" means that the operation executed.
  * "Not done" means that it did not and never will, so it is safe to retry. "Unknown"
@@ -90,7 +90,7 @@ interface Proposal {
 }
 
 interface Client {
-  readonly onAnswer: (answer: Answer) => void
+  readonly sendResponse: (response: Answer) => void
   readonly timer: unknown
 }
 
@@ -161,12 +161,12 @@ export class KeyValueService {
   /**
    * Submits a write or a session request to the log.
    *
-   * @param onAnswer called once, possibly before this returns. It must not call back
+   * @param sendResponse called once, possibly before this returns. It must not call back
    * into the service.
    * @returns a function that cancels the response, for when the client disconnects.
    * @throws ImpossibleOperation
    */
-  request(request: Request, onAnswer: (answer: Answer) => void): () => void {
+  request(request: Request, sendResponse: (response: Answer) => void): () => void {
     const problem = faultOf(request)
     if (problem) throw new ImpossibleOperation(problem)
     const elapsed = Math.round(this.clock.now() - this.electedAt)
@@ -175,12 +175,12 @@ export class KeyValueService {
     const command = toCommand(entry)
     const { isLeader, leaderId, term } = this.consensus().report()
     if (isLeader && !this.hasRoomFor(command)) {
-      onAnswer(notDone('too many operations are waiting'))
+      sendResponse(notDone('too many operations are waiting'))
       return () => {}
     }
     const index = this.consensus().submit(command)
     if (index === null) {
-      onAnswer(notDone('this server is not the leader', leaderId))
+      sendResponse(notDone('this server is not the leader', leaderId))
       return () => {}
     }
     if (hasTimestamp) this.nextTimestampAt = elapsed + TIMESTAMP_INTERVAL_MS
@@ -189,8 +189,8 @@ export class KeyValueService {
       entry,
       term,
       length: command.length,
-      client: this.clientOf(onAnswer, () => {
-        this.answer(
+      client: this.clientOf(sendResponse, () => {
+        this.respondTo(
           proposal,
           unknown(`it was not committed within ${this.timeoutMs} ms`),
         )
@@ -202,27 +202,27 @@ export class KeyValueService {
   }
 
   /**
-   * Serves a linearizable read with ReadIndex, without writing to the log. `onAnswer`
-   * and the return value work as in `request`.
+   * Serves a linearizable read with ReadIndex, without writing to the log.
+   * `sendResponse` and the return value work as in `request`.
    *
    * @throws ImpossibleOperation
    */
   read(
     operation: Read,
     consistency: Consistency,
-    onAnswer: (answer: Answer) => void,
+    sendResponse: (response: Answer) => void,
   ): () => void {
     const problem = faultOf(operation)
     if (problem) throw new ImpossibleOperation(problem)
-    const rejection = this.refusalOf(consistency)
+    const rejection = this.readRejection(consistency)
     if (rejection) {
-      onAnswer(rejection)
+      sendResponse(rejection)
       return () => {}
     }
     const read: WaitingRead = {
       operation,
       index: null,
-      client: this.clientOf(onAnswer, () => {
+      client: this.clientOf(sendResponse, () => {
         this.endRead(read, notDone(`no leader confirmed it within ${this.timeoutMs} ms`))
       }),
     }
@@ -262,8 +262,7 @@ export class KeyValueService {
         this.machine = machine
         this.lastApplied = index
         // Serve the reads that were waiting for an entry that the snapshot covers.
-        for (const at of [...this.readsAt.keys()])
-          if (at <= index) this.answerReadsAt(at)
+        for (const at of [...this.readsAt.keys()]) if (at <= index) this.serveReadsAt(at)
       },
     }
   }
@@ -278,11 +277,12 @@ export class KeyValueService {
     const entry = isOurs ? proposal.entry : toEntryOrNull(command)
     const result = entry && this.machine.apply(entry, index, term)
     this.lastApplied = index
-    this.answerReadsAt(index)
+    this.serveReadsAt(index)
     if (!proposal) return
     this.queuedLength -= proposal.length
-    if (!isOurs) this.answer(proposal, notDone('another entry was applied at its index'))
-    else if (result) this.answer(proposal, { outcome: 'done', result })
+    if (!isOurs)
+      this.respondTo(proposal, notDone('another entry was applied at its index'))
+    else if (result) this.respondTo(proposal, { outcome: 'done', result })
   }
 
   /**
@@ -308,7 +308,7 @@ export class KeyValueService {
     const proposals = this.proposalQueue
     this.proposalQueue = []
     this.queuedLength = 0
-    for (const proposal of proposals) this.answer(proposal, unknown(reason))
+    for (const proposal of proposals) this.respondTo(proposal, unknown(reason))
   }
 
   /**
@@ -322,7 +322,7 @@ export class KeyValueService {
   }
 
   /** Why this server cannot serve a read right now, or null if it can. */
-  refusalOf(consistency: Consistency): NotDone | null {
+  readRejection(consistency: Consistency): NotDone | null {
     const { isLeader, leaderId } = this.consensus().report()
     if (!isLeader && consistency === 'linearizable') {
       return notDone('this server is not the leader', leaderId)
@@ -336,43 +336,43 @@ export class KeyValueService {
   private confirm(read: WaitingRead, index: number): void {
     if (!this.reads.has(read) || read.index !== null) return
     read.index = index
-    if (index <= this.lastApplied) this.answerRead(read)
+    if (index <= this.lastApplied) this.serveRead(read)
     else {
       const others = this.readsAt.get(index) ?? new Set()
       this.readsAt.set(index, others.add(read))
     }
   }
 
-  private answerReadsAt(index: number): void {
+  private serveReadsAt(index: number): void {
     const reads = this.readsAt.get(index)
     if (!reads) return
     this.readsAt.delete(index)
-    for (const read of reads) this.answerRead(read)
+    for (const read of reads) this.serveRead(read)
   }
 
-  private answerRead(read: WaitingRead): void {
+  private serveRead(read: WaitingRead): void {
     const result = this.machine.store.apply(read.operation, 0)
     this.endRead(read, { outcome: 'done', result })
   }
 
-  /** @param answer null if the client has disconnected. */
-  private endRead(read: WaitingRead, answer: Answer | null): void {
+  /** @param response null if the client has disconnected. */
+  private endRead(read: WaitingRead, response: Answer | null): void {
     const { client } = read
     this.reads.delete(read)
     if (read.index !== null) this.readsAt.get(read.index)?.delete(read)
     this.forgetClient(read)
-    if (answer) client?.onAnswer(answer)
+    if (response) client?.sendResponse(response)
   }
 
-  private clientOf(onAnswer: Client['onAnswer'], onTimeout: () => void): Client {
+  private clientOf(sendResponse: Client['sendResponse'], onTimeout: () => void): Client {
     this.clients += 1
-    return { onAnswer, timer: this.clock.setTimeout(onTimeout, this.timeoutMs) }
+    return { sendResponse, timer: this.clock.setTimeout(onTimeout, this.timeoutMs) }
   }
 
-  private answer(proposal: Proposal, answer: Answer): void {
+  private respondTo(proposal: Proposal, response: Answer): void {
     const { client } = proposal
     this.forgetClient(proposal)
-    client?.onAnswer(answer)
+    client?.sendResponse(response)
   }
 
   private forgetClient(waiting: { client: Client | null }): void {

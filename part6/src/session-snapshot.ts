@@ -11,13 +11,13 @@ export interface Session {
   readonly usedAt: number
   readonly acknowledged: number
   /** Cached responses after `acknowledged`, in order. Undefined if not executed yet. */
-  readonly answers: readonly (CachedResponse | undefined)[]
+  readonly responseCache: readonly (CachedResponse | undefined)[]
 }
 
 /** A cached response and its operation's fingerprint, which older snapshots lack. */
 interface CachedResponse {
   readonly result: StoreResult
-  readonly print: number | undefined
+  readonly opFingerprint: number | undefined
 }
 
 /** Log time: ms since the first election, according to the leaders' timestamps. */
@@ -31,13 +31,13 @@ export interface Time {
 /** One line of a snapshot. */
 export type Line =
   | { readonly time: Time }
-  | { readonly session: Omit<Session, 'answers'> }
+  | { readonly session: Omit<Session, 'responseCache'> }
   | {
       readonly answer: readonly [
         client: number,
         serial: number,
         result: StoreResult,
-        print?: number | undefined,
+        opFingerprint?: number | undefined,
       ]
     }
   | { readonly pair: EncodedPair }
@@ -54,13 +54,13 @@ export function* snapshotLines(
   pairs: Iterable<Pair>,
 ): Iterable<Line> {
   yield { time }
-  for (const { answers, ...session } of sessions) {
+  for (const { responseCache, ...session } of sessions) {
     yield { session }
     const { client, acknowledged } = session
-    for (const [position, cached] of answers.entries()) {
+    for (const [position, cached] of responseCache.entries()) {
       if (!cached) continue
-      const { result, print } = cached
-      yield { answer: [client, acknowledged + 1 + position, result, print] }
+      const { result, opFingerprint } = cached
+      yield { answer: [client, acknowledged + 1 + position, result, opFingerprint] }
     }
   }
   for (const pair of pairs) yield { pair: encodePair(pair) }
@@ -74,7 +74,7 @@ export function decodePair([version, keyLength, text]: EncodedPair): Pair {
   return { version, key: text.slice(0, keyLength), value: text.slice(keyLength + 1) }
 }
 
-export function* piecesOf(
+export function* joinIntoChunks(
   lines: Iterable<Line>,
   chunkLength: number,
   now: () => number,

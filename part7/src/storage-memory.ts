@@ -2,7 +2,7 @@
 import type { LogEntry, Position, SnapshotPosition } from './messages.ts'
 import {
   assertEncodable,
-  type SnapshotPiece,
+  type SnapshotChunk,
   type SnapshotReader,
   type SnapshotWriter,
 } from './storage/snapshot-file.ts'
@@ -50,7 +50,7 @@ export class MemoryStorage implements Storage {
   beginSnapshot(last: SnapshotPosition): SnapshotWriter {
     return new MemorySnapshot(last, (snapshot) => {
       this.snapshot = snapshot
-      this.durable.cut(last)
+      this.durable.compactTo(last)
     })
   }
 
@@ -104,7 +104,7 @@ class MemorySnapshot implements SnapshotWriter, SnapshotReader {
     this.chunks.clear()
   }
 
-  read(offset: number): SnapshotPiece {
+  read(offset: number): SnapshotChunk {
     let data = ''
     // Like FileStorage, never return part of a line.
     for (;;) {

@@ -88,3 +88,22 @@ test('with full storage, a draft lasts as long as the page, and save says so', (
   expect(drafts.read(1)).toMatchObject(draft('ab'))
   expect(drafts.list(1)).toEqual([draft('a')])
 })
+
+test('an old draft gets today’s names for our files’ code, and keeps its own', () => {
+  const code = (transfer: string, tick: string) => `import {
+  ${transfer},
+} from './handover.ts'
+const FACTOR = this.inUse()
+this.changes.${tick}()
+this.trace('note', 'Sending')`
+  const old = code('Handover', 'goOn')
+  const current = code('LeadershipTransfer', 'onHeartbeatTick')
+  const { first, texts } = openBrowser(
+    fakeStorage({ 'raft-draft-part7': JSON.stringify({ text: old, running: old }) }),
+  )
+  expect(first().read(7)).toEqual({ text: current, running: current })
+  // Even if the user types an old name, each edit replaces the last.
+  first().save(7, draft(old), current)
+  first().save(7, draft('a'), old)
+  expect(texts(7)).toEqual(['a'])
+})

@@ -151,6 +151,18 @@ test.each([
   expect(problem?.line).toBe(hasLine ? line : null)
 })
 
+test('code may import a file from where it used to be, but no unknown file', async () => {
+  const loadProblem = async (file: string) => {
+    const code = `import { Hedger } from './${file}'\nvoid Hedger.name\n`
+    return (await editedPart(4, '', code)).worker.check()
+  }
+  expect(await loadProblem('hedger.ts')).toBeNull()
+  expect(await loadProblem('kv/hedger.ts')).toBeNull()
+  expect(await loadProblem('lab.ts')).toMatchObject({
+    text: 'there is no part4/src/lab.ts',
+  })
+})
+
 test('an exception is reported with its line', async () => {
   const { edited } = await editedPart(
     1,

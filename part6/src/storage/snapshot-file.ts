@@ -36,7 +36,7 @@ export interface SnapshotWriter {
   discard(): void
 }
 
-export interface SnapshotPiece {
+export interface SnapshotChunk {
   readonly data: string
   /** The offset of the next chunk, or the snapshot's length after the last chunk. */
   readonly end: number
@@ -47,7 +47,7 @@ export interface SnapshotReader {
   readonly last: Position
   readonly length: number
   /** @param offset 0, or the `end` of an earlier chunk. */
-  read(offset: number): SnapshotPiece
+  read(offset: number): SnapshotChunk
   close(): void
 }
 
@@ -208,7 +208,7 @@ export class SnapshotFileReader implements SnapshotReader {
     return blockChecksums
   }
 
-  read(offset: number): SnapshotPiece {
+  read(offset: number): SnapshotChunk {
     if (offset > this.length) throw new Error(`it has no chunk at offset ${offset}`)
     let readSize = READ_CHUNK_BYTES
     for (;;) {

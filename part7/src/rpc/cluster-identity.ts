@@ -83,7 +83,7 @@ export class IdentityCheck {
   }
 
   /** @returns why the request must be rejected, or null if Raft may handle it. */
-  objectionTo(from: number, sender: RequestHeader, args: object): string | null {
+  checkIdentity(from: number, sender: RequestHeader, args: object): string | null {
     const { id, identity } = this
     const { currentTerm } = this.consensus
     const { leaderId, candidateId, term = 0 } = args as Partial<Request>

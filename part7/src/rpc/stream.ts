@@ -9,7 +9,7 @@
 import type { Clock } from '../messages.ts'
 
 /** A chunk of a message, as defined in raft.proto. */
-export interface Piece {
+export interface StreamChunk {
   readonly id: string
   readonly method: string
   readonly bytes: Uint8Array
@@ -28,8 +28,8 @@ export interface EncodedMessage {
 
 /** The part of a gRPC bidirectional stream that we use. */
 interface Duplex {
-  write(chunk: Piece): boolean
-  on(event: 'data', listener: (chunk: Piece) => void): unknown
+  write(chunk: StreamChunk): boolean
+  on(event: 'data', listener: (chunk: StreamChunk) => void): unknown
 }
 
 /**
@@ -122,7 +122,7 @@ export class MessageStream {
     }
   }
 
-  private write(chunk: Piece): void {
+  private write(chunk: StreamChunk): void {
     this.sentBytes += chunk.bytes.length
     this.lastAckSent = chunk.received
     if (chunk.bytes.length > 0) {
@@ -131,7 +131,7 @@ export class MessageStream {
     this.duplex.write(chunk)
   }
 
-  private receive({ id, method, bytes, isLast, received, refusal }: Piece): void {
+  private receive({ id, method, bytes, isLast, received, refusal }: StreamChunk): void {
     this.onAck(received)
     if (id === '') return
     this.received += bytes.length

@@ -39,7 +39,7 @@ export interface SnapshotWriter {
   discard(): void
 }
 
-export interface SnapshotPiece {
+export interface SnapshotChunk {
   readonly data: string
   /** The offset of the next chunk, or the snapshot's length after the last chunk. */
   readonly end: number
@@ -50,7 +50,7 @@ export interface SnapshotReader {
   readonly last: SnapshotPosition
   readonly length: number
   /** @param offset 0, or the `end` of an earlier chunk. */
-  read(offset: number): SnapshotPiece
+  read(offset: number): SnapshotChunk
   close(): void
 }
 
@@ -228,7 +228,7 @@ export class SnapshotFileReader implements SnapshotReader {
     }
   }
 
-  read(offset: number): SnapshotPiece {
+  read(offset: number): SnapshotChunk {
     if (offset > this.length) throw new Error(`it has no chunk at offset ${offset}`)
     let readSize = READ_CHUNK_BYTES
     for (;;) {

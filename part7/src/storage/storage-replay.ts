@@ -63,7 +63,7 @@ export class Recovery {
    *
    * @returns whether the log contained that entry, so that new entries can follow it.
    */
-  cut(last: Position): boolean {
+  compactTo(last: Position): boolean {
     if (last.index <= this.base.index) return true
     const hasLastEntry = this.hasEntry(last)
     this.log = hasLastEntry ? this.log.slice(last.index - this.base.index) : []

@@ -104,7 +104,7 @@ test('a server learns of its removal although a member is frozen', {
   const onRemoved = vi.fn()
   const server = await startServer({
     id: 2,
-    said: members,
+    explicit: members,
     members,
     join: [],
     folder: tempDirectory(),

@@ -23,7 +23,7 @@ async function startCluster() {
   const servers = await Promise.all(
     members.map(({ id }) =>
       startServer({
-        ...{ id, members, said: members, join: [], folder: folderOf(id) },
+        ...{ id, members, explicit: members, join: [], folder: folderOf(id) },
         ...{ logger: silentLogger, insecure: false, lease: false, timeoutMs: 20_000 },
         ...{ allowOrigins: [], maxConnections: 100 },
       }),

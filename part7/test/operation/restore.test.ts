@@ -26,7 +26,7 @@ import { Sessions, toCommand } from '../../src/sessions.ts'
 import { FileStorage } from '../../src/storage.ts'
 
 const SELF = parseMember('0=127.0.0.1:7000/8000')
-const SEED_SERVER = { id: 0, said: undefined, listed: undefined }
+const SEED_SERVER = { id: 0, explicit: undefined, listed: undefined }
 const NOW = Date.UTC(2030, 0)
 const OLD_CONFIG = { cluster: 'old', members: [toRaftMember(SELF)], removed: [2] }
 

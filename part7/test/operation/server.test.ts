@@ -195,7 +195,7 @@ test('a term too large to increment is rejected with a clear message', async () 
 test('a server from another cluster is rejected and told why', async () => {
   const rejections: string[] = []
   const options = {
-    onRefusal: (text: string) => rejections.push(text),
+    onRejection: (text: string) => rejections.push(text),
     members: createMembers(2),
   }
   const ours = makeIdentity('ours')
@@ -216,7 +216,7 @@ test('a server from another cluster is rejected and told why', async () => {
 test('a message addressed to a different server ID is rejected with the reason', async () => {
   const rejections: string[] = []
   const options = {
-    onRefusal: (text: string) => rejections.push(text),
+    onRejection: (text: string) => rejections.push(text),
     members: createMembers(2),
   }
   // Both addresses point to the same server.

@@ -41,7 +41,7 @@ const says = (state: string, pattern: string) => ({
   state,
   why: expect.stringMatching(new RegExp(`(?=.*data/2).*${pattern}`)),
 })
-const ASKS = { state: 'join', asks: true, contact: { address: 'a:1' } }
+const REQUESTS_JOIN = { state: 'join', requestsJoin: true, contact: { address: 'a:1' } }
 const MOVED = { ...LISTS_US, listsOurAddress: false }
 const RESUMES = { state: 'resume' }
 const WAITS = { state: 'wait' }
@@ -81,11 +81,11 @@ const CASES: [number, string, Partial<Facts>, object][] = [
     { ...MEMBER, ...JOIN, ...peers({}) },
     says('resume', 'old copy'),
   ],
-  [9, 'a move', { ...MEMBER, ...JOIN, ...peers(MOVED) }, ASKS],
-  [10, 'a new server', peers({}), ASKS],
-  [10, 'a join cut short', { ...LEARNER, ...peers({}) }, ASKS],
-  [10, 'a replaced ID', peers({ listedId: 1, removed: [1] }), ASKS],
-  [10, 'after a restore', { ...REJECTED, ...peers({ cluster: 'new' }) }, ASKS],
+  [9, 'a move', { ...MEMBER, ...JOIN, ...peers(MOVED) }, REQUESTS_JOIN],
+  [10, 'a new server', peers({}), REQUESTS_JOIN],
+  [10, 'a join cut short', { ...LEARNER, ...peers({}) }, REQUESTS_JOIN],
+  [10, 'a replaced ID', peers({ listedId: 1, removed: [1] }), REQUESTS_JOIN],
+  [10, 'after a restore', { ...REJECTED, ...peers({ cluster: 'new' }) }, REQUESTS_JOIN],
   [11, 'no move without --join', { ...MEMBER, ...peers(MOVED) }, RESUMES],
   [11, 'a lagging peer', { ...MEMBER, ...JOIN, ...peers({ leader: 1 }) }, RESUMES],
   [
@@ -102,7 +102,7 @@ const CASES: [number, string, Partial<Facts>, object][] = [
     13,
     'a late founder',
     peers({ ...LISTS_US, unstarted: [2] }),
-    { ...ASKS, asks: false },
+    { ...REQUESTS_JOIN, requestsJoin: false },
   ],
   [14, 'no leader', { ...JOIN, ...peers({ ...LISTS_US, leader: null }) }, CLOSED],
   [14, 'no flags', { flag: null }, { ...WAITS, isClosed: false }],

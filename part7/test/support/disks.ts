@@ -62,7 +62,7 @@ export function restoreDisk(
     const backupFile =
       source === 'backup' ? `${oldDirectory}/raft.log.snapshot-${base.index}` : null
     const directory = backupFile ? join(oldDirectory, 'new') : oldDirectory
-    const seedServer = { id: member.id, said: member, listed: undefined }
+    const seedServer = { id: member.id, explicit: member, listed: undefined }
     const { lastIndex, cluster } = restore(
       seedServer,
       directory,

@@ -128,7 +128,8 @@ export class HttpFixture {
     this.membership = new Membership({
       clock,
       consensus: () => (isSingleServer ? this.single.consensus : this.cluster),
-      objection: ({ raft }) => (raft.startsWith('8.8.8.8') ? 'not on loopback' : null),
+      rejectionReason: ({ raft }) =>
+        raft.startsWith('8.8.8.8') ? 'not on loopback' : null,
     })
     this.app = createApp({
       service,

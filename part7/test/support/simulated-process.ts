@@ -13,7 +13,7 @@ import {
 } from '../../src/operation/cluster/members.ts'
 import {
   Membership,
-  type MembershipAnswer,
+  type MembershipResponse,
 } from '../../src/operation/cluster/membership.ts'
 import type { HttpRequest } from '../../src/operation/http/transport.ts'
 import { Bootstrap } from '../../src/operation/node/bootstrap.ts'
@@ -89,7 +89,7 @@ export class SimulatedProcess {
     const options = {
       id,
       own,
-      said: cluster,
+      explicit: cluster,
       members,
       join,
       logger,
@@ -149,9 +149,9 @@ export class SimulatedProcess {
   receive(method: string, request: object, onReply: OnReply): boolean {
     const { sender, to, header, ...args } = request as Envelope
     if (to !== this.command.own.id) return false
-    const objection = this.identityCheck.objectionTo(sender, header, args)
-    if (objection) {
-      this.node.trace('note', `rejects a message from ${sender}: ${objection}`)
+    const mismatch = this.identityCheck.checkIdentity(sender, header, args)
+    if (mismatch) {
+      this.node.trace('note', `rejects a message from ${sender}: ${mismatch}`)
       return false
     }
     this.identityCheck.noteRequest(header, args)
@@ -168,7 +168,7 @@ export class SimulatedProcess {
     respond: (response: HttpResponse) => void,
   ): void {
     const { membership } = this
-    const onAnswer = (answer: MembershipAnswer) => {
+    const sendResponse = (answer: MembershipResponse) => {
       if (answer.outcome === 'done')
         return respond({ statusCode: 200, json: membership.view() })
       const json = { error: answer.reason }
@@ -177,8 +177,10 @@ export class SimulatedProcess {
       if (leader) respond({ statusCode: 307, location: `http://${leader}` })
       else respond({ statusCode: answer.isFinal ? 409 : 503, json })
     }
-    if (method === 'POST') membership.add(parseMemberJson(JSON.parse(body)), onAnswer)
-    else if (method === 'DELETE') membership.remove(Number(path.split('/')[2]), onAnswer)
+    if (method === 'POST')
+      membership.add(parseMemberJson(JSON.parse(body)), sendResponse)
+    else if (method === 'DELETE')
+      membership.remove(Number(path.split('/')[2]), sendResponse)
     else if (path === '/members') respond({ statusCode: 200, json: membership.view() })
     else respond({ statusCode: 200, json: this.status.report(false) })
   }

@@ -87,7 +87,7 @@ function tryApplyDiff(before: string, difference: string): string | false {
   )
   const apply = (renames: WordRenames) => {
     const diff = replaceWords(
-      replaceIdentifiers(difference, pendingRenames(difference)),
+      replaceIdentifiers(difference, pendingRenames(difference, before)),
       renames,
     )
     return applyPatch(before, diff) || applyIgnoringComments(before, diff)

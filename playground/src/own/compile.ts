@@ -51,7 +51,7 @@ export function loadPart(
     modules.set(file, module)
     const requireModule = (specifier: string) => {
       if (NODE_IMPORT.test(specifier)) return { __esModule: true }
-      if (specifier.startsWith('.')) return load(resolveImport(specifier, file))
+      if (specifier.startsWith('.')) return load(resolveImport(specifier, file, sources))
       throw new LoadError({
         text: `cannot import “${specifier}”: only files of the part are available`,
         line: findImportLine(text, specifier),
@@ -96,9 +96,16 @@ function compile(text: string, file: string): string {
   }
 }
 
-/** Resolves a specifier such as `../src/raft.ts` relative to `file`. */
-function resolveImport(specifier: string, file: string): string {
-  return new URL(specifier, `file:///${file}`).pathname.slice(1)
+/**
+ * Resolves a specifier such as `../src/raft.ts` relative to `file`. A stored draft or link
+ * may import a file that has moved since, which its base name still finds.
+ */
+function resolveImport(specifier: string, file: string, sources: SourceFiles): string {
+  const path = new URL(specifier, `file:///${file}`).pathname.slice(1)
+  if (path in sources || !path.includes('/src/')) return path
+  const name = path.slice(path.lastIndexOf('/'))
+  const isMatch = (other: string) => other.includes('/src/') && other.endsWith(name)
+  return Object.keys(sources).find(isMatch) ?? path
 }
 
 function findImportLine(text: string, specifier: string): number | null {

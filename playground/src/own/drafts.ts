@@ -4,6 +4,11 @@
  * overwrites another's.
  */
 import { tryStorage } from 'tools/browser/storage'
+import {
+  RENAMED_IDENTIFIERS,
+  replaceIdentifiers,
+  wordsIn,
+} from 'tools/parts/renamed-identifiers'
 import { z } from 'zod/mini'
 
 const draftSchema = z.object({
@@ -63,7 +68,8 @@ export class Drafts {
     const savedAt = Math.max(Date.now(), (stored[0]?.draft.savedAt ?? 0) + 1)
     this.select(part, draft && { ...draft, savedAt })
     if (draft && !this.share(part, { ...draft, savedAt })) return false
-    const matches = stored.filter(({ draft }) => draft.text === replaced)
+    const replacedText = replaced && withCurrentNames(replaced)
+    const matches = stored.filter(({ draft }) => draft.text === replacedText)
     // An older match is another tab's, which this one has happened to retype.
     for (const { key } of draft ? matches.slice(0, 1) : matches)
       this.shared?.removeItem(key)
@@ -125,10 +131,26 @@ function keysIn(storage: Storage | null): string[] {
 /** @returns undefined if nothing valid is stored. */
 function parse(storage: Storage | null, key: string): Draft | null | undefined {
   try {
-    return z.nullable(draftSchema).parse(JSON.parse(storage?.getItem(key) ?? ''))
+    const draft = z.nullable(draftSchema).parse(JSON.parse(storage?.getItem(key) ?? ''))
+    if (!draft) return null
+    const running = draft.running && withCurrentNames(draft.running)
+    return { ...draft, text: withCurrentNames(draft.text), running }
   } catch {
     return undefined
   }
+}
+
+/** An import, or a call like `this.snapshots.chunkFor(`. */
+const USE_OF_ANOTHER_FILE = /^import [^'"]*|(?<=\bthis\.\w+\??\.)\w+(?=\()/gm
+
+/** A draft is all of raft.ts, so only what it uses from our other files needs a new name. */
+function withCurrentNames(text: string): string {
+  const used = wordsIn(text.match(USE_OF_ANOTHER_FILE)?.join(' ') ?? '')
+  const words = wordsIn(text)
+  const renames = [...RENAMED_IDENTIFIERS].filter(
+    ([from, to]) => used.has(from) && !words.has(to),
+  )
+  return replaceIdentifiers(text, new Map(renames))
 }
 
 /** @returns false if the storage is blocked or full. */

@@ -25,7 +25,7 @@ const RULE_ANCHORS: Readonly<Record<RuleName, CodeAnchor | null>> = {
   ignorePreVote: { symbol: 'preVote', line: 'this.heardLeaderRecently()' },
   ignoreCandidate: { symbol: 'requestVote', line: 'this.heardLeaderRecently()' },
   countPreVotes: { symbol: 'onVoteReply', line: 'this.countVotes(' },
-  handOver: { file: 'handover.ts', symbol: 'askForElection', line: 'timeoutNow(' },
+  handOver: { file: 'handover.ts', symbol: 'sendTimeoutNow', line: 'timeoutNow(' },
   standAtOnce: { symbol: 'timeoutNow', line: 'this.startElection(true)' },
   handedOver: { symbol: 'observeTerm', line: 'this.becomeFollower(' },
   leader: { symbol: 'becomeLeader', line: "this.role = 'Leader'" },
@@ -89,7 +89,7 @@ const RULE_ANCHORS: Readonly<Record<RuleName, CodeAnchor | null>> = {
   staleRead: { file: 'service.ts', symbol: 'readStale', line: '.apply(' },
   answerRead: {
     file: 'service.ts',
-    symbol: 'answerRead',
+    symbol: 'serveRead',
     line: "outcome: 'done'",
     fallback: { file: 'service.ts', symbol: 'apply', line: "outcome: 'done'" },
   },

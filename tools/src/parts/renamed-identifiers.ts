@@ -1,12 +1,17 @@
 /**
- * Identifiers in the parts' sources that changed after a release. Old exercise folders and
- * playground links still use the old ones. An entry's names must be distinctive, because
- * they are replaced as whole words. For ordinary words, see renamed-words.ts.
+ * Identifiers in the parts' sources that changed after a release. Old exercise folders,
+ * playground links and drafts still use the old ones. An entry's names must be distinctive,
+ * because they are replaced as whole words. For ordinary words, see renamed-words.ts.
+ *
+ * `.name` renames only properties, and `Class.name` only that class's private method.
  */
 export type IdentifierMap = ReadonlyMap<string, string>
 
 export const RENAMED_IDENTIFIERS: IdentifierMap = new Map(
   Object.entries({
+    '.answers': 'responseCache',
+    '.print': 'opFingerprint',
+    'KeyValueService.answer': 'respondTo',
     ACKNOWLEDGE_FROM: 'ACK_THRESHOLD_BYTES',
     ANSWER_BYTES: 'RESPONSE_OVERHEAD_BYTES',
     Arriving: 'IncomingSnapshot',
@@ -22,12 +27,15 @@ export const RENAMED_IDENTIFIERS: IdentifierMap = new Map(
     FRONT: 'HEADER_PATTERN',
     FRONT_LENGTH: 'MAX_HEADER_LENGTH',
     Front: 'RecordHeader',
+    Handover: 'LeadershipTransfer',
+    HeldAnswer: 'HeldResponse',
     Kept: 'CachedResponse',
     LAST_BACKOFF_MS: 'MAX_BACKOFF_MS',
     LEARN_AGAIN_MS: 'DISCOVERY_INTERVAL_MS',
     Learning: 'CatchUp',
     Leaving: 'DepartingServer',
     MOST_WAITING: 'MAX_PENDING_READS',
+    MembershipAnswer: 'MembershipResponse',
     NEVER_AGAIN: 'ID_REUSE_HINT',
     NOBODY: 'EMPTY_CONFIGURATION',
     OnKey: 'KeyedOperation',
@@ -37,7 +45,9 @@ export const RENAMED_IDENTIFIERS: IdentifierMap = new Map(
     PIECE_MS: 'CHUNK_BUDGET_MS',
     PRIME: 'FNV_PRIME',
     Parcel: 'EncodedMessage',
+    Piece: 'StreamChunk',
     Sending: 'OutgoingSnapshot',
+    SnapshotPiece: 'SnapshotChunk',
     Stored: 'VersionedValue',
     TAIL_SHARE: 'TAIL_FRACTION',
     TIME_STEP_MS: 'TIMESTAMP_INTERVAL_MS',
@@ -46,11 +56,21 @@ export const RENAMED_IDENTIFIERS: IdentifierMap = new Map(
     UNFIT: 'DATA_LOSS_WARNING',
     Unanswered: 'InFlightRequest',
     UnreadablePiece: 'UnreadableChunkError',
+    WINDOWS_REFUSALS: 'WINDOWS_DENIED_CODES',
     WrittenPair: 'EncodedPair',
+    answerRead: 'serveRead',
+    answerReadsAt: 'serveReadsAt',
     answerTo: 'immediateOutcome',
+    answerToReply: 'outcomeToReply',
     areSectors: 'isSectorAligned',
     arrivingFor: 'incomingFor',
     askBehind: 'probe',
+    askForElection: 'sendTimeoutNow',
+    askPeers: 'fetchPeerStatuses',
+    askToBeAdded: 'requestJoin',
+    askUntilSettled: 'pollUntilSettled',
+    askWithTls: 'probeWithTls',
+    askWithoutTls: 'probeWithoutTls',
     baseOf: 'segmentBase',
     beforeAbort: 'raceWithAbort',
     beforeConflict: 'backtrackIndex',
@@ -64,10 +84,14 @@ export const RENAMED_IDENTIFIERS: IdentifierMap = new Map(
     clientFor: 'createClient',
     conditionIn: 'conditionField',
     dropBefore: 'compactBefore',
+    endHandover: 'endTransfer',
+    faultIn: 'checkCertificate',
     faultOfConfiguration: 'validateConfiguration',
     faultOfRequest: 'validateRpcRequest',
+    forgetArriving: 'discardIncoming',
     freeMore: 'continueDeletion',
     frontAt: 'headerAt',
+    goOn: 'onHeartbeatTick',
     goOnWithLeaving: 'resumeRemoval',
     hasLearned: 'hasDiscovered',
     holderOf: 'describeLockHolder',
@@ -84,30 +108,43 @@ export const RENAMED_IDENTIFIERS: IdentifierMap = new Map(
     logFile: 'segmentPath',
     logNumbers: 'segmentNumbers',
     makeRoom: 'evictOverLimit',
+    mayRepeat: 'isSafeToRetry',
+    mustBeAbsent: 'assertAbsent',
+    mustBeIn: 'assertCluster',
+    mustBeOf: 'assertOwner',
+    mustRun: 'assertMachine',
     newLearning: 'newCatchUp',
     nextTimeAt: 'nextTimestampAt',
     noteAcknowledged: 'onAck',
+    noteAnswer: 'noteAccepted',
     noteLearned: 'advanceCatchUp',
     noteLeaving: 'trackDeparting',
     noteLost: 'traceLostRpc',
     numbersAfter: 'segmentsAfter',
+    objectionTo: 'checkIdentity',
+    onAnswer: 'sendResponse',
     onParcel: 'onMessage',
+    onRefusal: 'onRejection',
     onTheirWay: 'inFlight',
     orderedByText: 'createOrderedMap',
     pairsIn: 'iteratePairs',
     pidFileOf: 'pidFilePath',
+    pieceFor: 'chunkFor',
     pieceStart: 'bufferStart',
+    piecesOf: 'joinIntoChunks',
     printOf: 'fingerprint',
     promisedMs: 'stickinessMs',
     readPair: 'decodePair',
     receivedSaid: 'lastAckSent',
     recordOf: 'toEntryRecord',
+    refusalOf: 'readRejection',
     removeOld: 'removeObsolete',
     replyWithout: 'classifyRequestError',
     requestIn: 'decodeRequest',
     sendPiece: 'sendChunk',
     sendPieces: 'sendChunks',
     sendingTo: 'outgoingTo',
+    shakeHands: 'performHandshake',
     startElectionSoon: 'startCampaignSoon',
     syncFolderOf: 'syncParentDirectory',
     syncSome: 'syncBatch',
@@ -115,6 +152,8 @@ export const RENAMED_IDENTIFIERS: IdentifierMap = new Map(
     takeReply: 'deliverReply',
     takeRequest: 'deliverRequest',
     tellTime: 'advanceTime',
+    toAnswer: 'toResponse',
+    turnAway: 'reportRejection',
     withCommands: 'restoreNullCommands',
     writePair: 'encodePair',
   }),
@@ -122,15 +161,25 @@ export const RENAMED_IDENTIFIERS: IdentifierMap = new Map(
 
 const WORD_PATTERN = /[\w$]+/g
 
-/** The renames that `code` still needs: it has the old name and not the new one. */
-export function pendingRenames(code: string): IdentifierMap {
-  const words = new Set(code.match(WORD_PATTERN))
+/**
+ * The renames that `code` still needs: it has the old name and not the new one. Unless
+ * `todaysCode` has the new one, the old one means something else there.
+ */
+export function pendingRenames(code: string, todaysCode: string): IdentifierMap {
+  const [words, current] = [wordsIn(code), wordsIn(todaysCode)]
   return new Map(
-    [...RENAMED_IDENTIFIERS].filter(([from, to]) => words.has(from) && !words.has(to)),
+    [...RENAMED_IDENTIFIERS].filter(
+      ([from, to]) =>
+        words.has(from.replace(/.*\./, '')) && !words.has(to) && current.has(to),
+    ),
   )
 }
 
 export function replaceIdentifiers(code: string, renames: IdentifierMap): string {
   if (renames.size === 0) return code
   return code.replaceAll(WORD_PATTERN, (word) => renames.get(word) ?? word)
+}
+
+export function wordsIn(code: string): Set<string> {
+  return new Set(code.match(WORD_PATTERN))
 }

@@ -75,7 +75,7 @@ export function toServeOptions(
     ...FIXED_OPTIONS,
     id,
     members,
-    said: members,
+    explicit: members,
     // The program may change its working directory.
     folder: resolve(data),
     insecure,

@@ -83,7 +83,7 @@ export class ReplayGuard {
     const { record, trust, logger, lastReplayedIndex } = this.options
     const describe = () =>
       [`\`apply\` threw "${describeThrown(thrown)}"`, ...framesOf(thrown)].join(' ')
-    if (logger.isLevelEnabled('warn')) this.errorLog.say(describe())
+    if (logger.isLevelEnabled('warn')) this.errorLog.warn(describe())
     if (index > lastReplayedIndex || trust.isBroken) return
     const before = record.before(index)
     if (before === 'succeeded') trust.noteBroken(index, describe())

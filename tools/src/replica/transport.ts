@@ -39,7 +39,7 @@ export class ReplicaTransport extends HttpTransport {
   override send(address: string, request: Asked, options: SendOptions): Promise<Reply> {
     // Only commands for the leader need a connection. Our own server can say who that is.
     const { membership } = this.server
-    const leader = this.server.service.refusalOf('linearizable')?.leaderId ?? null
+    const leader = this.server.service.readRejection('linearizable')?.leaderId ?? null
     if (request.op === 'get' || leader === null || address !== membership.httpOf(leader))
       return this.sendLocally(request, options.signal)
     return super.send(address, request, options).then((reply) => {
@@ -86,15 +86,15 @@ export class ReplicaTransport extends HttpTransport {
     return new Promise((resolve) => {
       const giveUp = () =>
         resolve({ outcome: 'unknown', reason: 'no quorum responded in time' })
-      const onAnswer = (answer: Answer) => {
+      const sendResponse = (answer: Answer) => {
         signal.removeEventListener('abort', giveUp)
         resolve(this.toReply(answer))
       }
       signal.addEventListener('abort', giveUp)
       try {
         if (request.op === 'get' || request.op === 'list')
-          service.read(request, 'follower', onAnswer)
-        else service.request(request, onAnswer)
+          service.read(request, 'follower', sendResponse)
+        else service.request(request, sendResponse)
       } catch (error) {
         this.onFatal(error as Error)
       }

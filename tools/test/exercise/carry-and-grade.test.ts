@@ -128,7 +128,7 @@ test('a method to update stays async, and its type errors are marked', SLOW, () 
   const from = copySolution('part4')
   const line = quote('part4/src/service.ts', 'const command = toCommand(operation)')
   // The second statement has a type error only while it is unreachable.
-  const own = 'const mine = this.refusalOf()\nif (mine) void mine.reason'
+  const own = 'const mine = this.readRejection()\nif (mine) void mine.reason'
   replaceInFile(from, 'src/service.ts', line, `${own}\n${line}`)
   const call = quote('part4/src/client.ts', 'await this.attempt(')
   replaceInFile(from, 'src/client.ts', call, `await ${call}`)

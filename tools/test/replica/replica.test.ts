@@ -129,7 +129,7 @@ test('a directory opens only for its own server and machine, and loses nothing',
     'not the key/value store',
   )
   expect(() =>
-    restore({ id: 0, said: undefined, listed: undefined }, own.data, null),
+    restore({ id: 0, explicit: undefined, listed: undefined }, own.data, null),
   ).toThrow('restore a backup')
   // Earlier releases compare this file with their ID.
   expect(readFileSync(join(own.data, 'id'), 'utf8')).toMatch(/^0@counter/)
@@ -378,7 +378,7 @@ test('with TLS, a backup restores, and a joining server gets its state', async (
   await original.stop()
   rmSync(options(0).data, { recursive: true })
 
-  restore({ id: 0, said: undefined, listed: undefined }, options(0).data, file)
+  restore({ id: 0, explicit: undefined, listed: undefined }, options(0).data, file)
   await startSecure(0, [0, 1])
   const joiner = await startSecure(1, [0, 1])
   expect(await joiner.submit(1)).toBe(6)

@@ -256,11 +256,11 @@ const pairs = (value: string) => ({
     { key: 'k', value },
   ],
 })
-const session = (client: number, ...answers: object[]) => ({
+const session = (client: number, ...responseCache: object[]) => ({
   client,
   acknowledged: 4,
-  answers,
-  bytes: answers.length,
+  responseCache,
+  bytes: responseCache.length,
 })
 const lines = (...values: object[]) =>
   values.map((value) => JSON.stringify(value)).join('\n')

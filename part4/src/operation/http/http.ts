@@ -15,12 +15,12 @@ import type { Metrics } from './metrics.ts'
 import { type OriginAllowlist, withOriginCheck } from './origin.ts'
 import { proxyForPages } from './proxy.ts'
 import {
-  answerToReply,
   errorReply,
   eventStreamReply,
   type HttpApp,
   jsonReply,
   ndjsonReply,
+  outcomeToReply,
   type Reply,
   resultToReply,
 } from './reply.ts'
@@ -86,9 +86,9 @@ function storeRoutes({ service, node, metrics }: HttpOptions): Routes {
   const execute = (call: RequestContext, operation: Operation): Promise<Reply> => {
     const stopTimer = metrics.start(operation.op)
     return new Promise((resolve) => {
-      const cancel = service.request(operation, (answer) => {
-        stopTimer(answer.outcome)
-        resolve(answerToReply(call, operation, answer, node.addresses))
+      const cancel = service.request(operation, (response) => {
+        stopTimer(response.outcome)
+        resolve(outcomeToReply(call, operation, response, node.addresses))
       })
       // 'close' also fires after the reply, when canceling is a no-op.
       call.outgoing.once('close', cancel)
@@ -104,9 +104,9 @@ function storeRoutes({ service, node, metrics }: HttpOptions): Routes {
   const writeHandler = (op: 'put' | 'append') => async (call: RequestContext) => {
     parseQuery(call, [])
     // With `Expect: 100-continue`, redirect the client before it sends the body.
-    const rejection = call.incoming.headers.expect ? service.refusalOf() : null
+    const rejection = call.incoming.headers.expect ? service.readRejection() : null
     if (rejection)
-      return answerToReply(
+      return outcomeToReply(
         call,
         { op, key: parseKey(call), value: '' },
         rejection,

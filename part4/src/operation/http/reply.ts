@@ -44,17 +44,17 @@ export function errorReply(status: number, reason: string, headers?: Headers): R
 /** In seconds. Most elections finish sooner, so a retry may well succeed. */
 export const RETRY_AFTER = { 'Retry-After': '1' }
 
-export function answerToReply(
+export function outcomeToReply(
   call: RequestContext,
   operation: Operation,
-  answer: Answer,
+  response: Answer,
   addresses: ReadonlyMap<number, string>,
 ): Reply {
-  if (answer.outcome === 'done') return resultToReply(call, operation, answer.result)
-  const { outcome, reason } = answer
+  if (response.outcome === 'done') return resultToReply(call, operation, response.result)
+  const { outcome, reason } = response
   const body = { error: reason, outcome }
   if (outcome === 'unknown') return jsonReply(504, body)
-  const { leaderId } = answer
+  const { leaderId } = response
   const address = leaderId === null ? undefined : addresses.get(leaderId)
   if (address === undefined) {
     return jsonReply(503, body, RETRY_AFTER)

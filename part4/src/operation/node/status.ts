@@ -34,7 +34,7 @@ export class StatusTracker {
   }
 
   /** Records a heartbeat or a heartbeat reply. */
-  hear({ kind, from, args }: Message): void {
+  noteHeartbeat({ kind, from, args }: Message): void {
     this.heardAt.set(from, realClock.now())
     if (kind === 'reply') this.detectLostEntries(from, args as AppendEntriesReply)
   }

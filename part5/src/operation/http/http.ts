@@ -17,12 +17,12 @@ import type { Metrics } from './metrics.ts'
 import { type OriginAllowlist, withOriginCheck } from './origin.ts'
 import { proxyForPages } from './proxy.ts'
 import {
-  answerToReply,
   errorReply,
   eventStreamReply,
   type HttpApp,
   jsonReply,
   ndjsonReply,
+  outcomeToReply,
   type Reply,
   resultToReply,
   stalenessHeaders,
@@ -98,13 +98,13 @@ function storeRoutes({ service, node, metrics }: HttpOptions): Routes {
   ): Promise<Reply> => {
     const stopTimer = metrics.start(operation.op)
     return new Promise((resolve) => {
-      const onAnswer = (answer: Answer) => {
-        stopTimer(answer.outcome)
-        resolve(answerToReply(call, operation, answer, node.addresses))
+      const sendResponse = (response: Answer) => {
+        stopTimer(response.outcome)
+        resolve(outcomeToReply(call, operation, response, node.addresses))
       }
       const cancel = isRead(operation)
-        ? service.read(operation, consistency, onAnswer)
-        : service.request(operation, onAnswer)
+        ? service.read(operation, consistency, sendResponse)
+        : service.request(operation, sendResponse)
       // 'close' also fires after the reply, when canceling is a no-op.
       call.outgoing.once('close', cancel)
     })
@@ -130,10 +130,10 @@ function storeRoutes({ service, node, metrics }: HttpOptions): Routes {
     parseQuery(call, [])
     // With `Expect: 100-continue`, redirect the client before it sends the body.
     const rejection = call.incoming.headers.expect
-      ? service.refusalOf('linearizable')
+      ? service.readRejection('linearizable')
       : null
     if (rejection)
-      return answerToReply(
+      return outcomeToReply(
         call,
         { op, key: parseKey(call), value: '' },
         rejection,

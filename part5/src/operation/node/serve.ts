@@ -109,7 +109,7 @@ export class KeyValueServer {
         if (change) options.onApply?.(change)
       },
       onChange: (report) => this.onChange(report),
-      onHeartbeat: (message) => this.status.hear(message),
+      onHeartbeat: (message) => this.status.noteHeartbeat(message),
       lease,
       ...(timing && { timing }),
     })

@@ -114,7 +114,7 @@ export class KeyValueServer {
       },
       stateMachine: this.service,
       onChange: (report) => this.onChange(report),
-      onHeartbeat: (message) => this.status.hear(message),
+      onHeartbeat: (message) => this.status.noteHeartbeat(message),
       lease,
       ...(timing && { timing }),
     })

@@ -47,8 +47,8 @@ async function probe(
   const signal = AbortSignal.timeout(timeoutMs)
   // The log doesn't say whether the cluster uses TLS.
   const results = await Promise.allSettled([
-    askWithoutTls(http, cluster, signal),
-    askWithTls(http, id, cluster, signal),
+    probeWithoutTls(http, cluster, signal),
+    probeWithTls(http, id, cluster, signal),
   ])
   if (results.some((result) => result.status === 'fulfilled' && result.value))
     return `a server is running at ${http}`
@@ -62,7 +62,7 @@ async function probe(
   return areOpen.every(Boolean) ? `a server seems to be frozen at ${http}` : null
 }
 
-async function askWithoutTls(
+async function probeWithoutTls(
   address: string,
   cluster: string,
   signal: AbortSignal,
@@ -76,7 +76,7 @@ async function askWithoutTls(
  * We have no credentials, so we go by the 401, or else by the name in the certificate.
  * That needn't be verified: we send no secrets, and a false one only stops the restore.
  */
-async function askWithTls(
+async function probeWithTls(
   address: string,
   id: number,
   cluster: string,

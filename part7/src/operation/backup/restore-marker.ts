@@ -52,7 +52,7 @@ export class RestoreMarker {
   }
 
   /** @throws StartError */
-  mustBeAbsent(): void {
+  assertAbsent(): void {
     if (!this.isSet) return
     const hint = this.source === 'backup' ? 'with the backup file' : 'without a file'
     throw new StartError(
@@ -63,6 +63,6 @@ export class RestoreMarker {
 
 /** @throws StartError */
 export function assertNoUnfinishedRestore(directory: string): void {
-  new RestoreMarker(directory, 'backup').mustBeAbsent()
-  new RestoreMarker(directory, 'log').mustBeAbsent()
+  new RestoreMarker(directory, 'backup').assertAbsent()
+  new RestoreMarker(directory, 'log').assertAbsent()
 }

@@ -40,7 +40,7 @@ export interface RestoreResult {
 export interface SeedServer {
   readonly id: number
   /** Its address from the command line, which takes precedence. */
-  readonly said: Member | undefined
+  readonly explicit: Member | undefined
   /** Its default address, used if the restored data doesn't have one either. */
   readonly listed: Member | undefined
 }
@@ -107,9 +107,10 @@ function restoreBackup(
     const marker = new RestoreMarker(directory, 'backup')
     if (hasLog(directory)) deletePartialRestore(directory, marker)
     const machine = machineOf(configuration.cluster)
-    if (readdirSync(directory).includes('id')) identity.mustBeOf(seed.id, true, machine)
+    if (readdirSync(directory).includes('id'))
+      identity.assertOwner(seed.id, true, machine)
     marker.set(lastIndex)
-    identity.mustBeOf(seed.id, false, machine)
+    identity.assertOwner(seed.id, false, machine)
     const cluster = withStorage(directory, (storage) => {
       storage.load()
       return writeCluster(storage, identity)
@@ -148,7 +149,7 @@ export function readLoggedCluster(id: number, directory: string): LoggedCluster 
 /** Checks that the directory has this server's data, in a form that we can apply. */
 function checkSurvivor(id: number, directory: string): StoredIdentity {
   createDataDirectory(directory)
-  new RestoreMarker(directory, 'backup').mustBeAbsent()
+  new RestoreMarker(directory, 'backup').assertAbsent()
   if (!hasLog(directory)) {
     throw new StartError(
       `${directory} has no log to restore from; specify a backup file, or the right ` +
@@ -162,7 +163,7 @@ function checkSurvivor(id: number, directory: string): StoredIdentity {
         'cannot apply; restore a backup into a new directory',
     )
   }
-  identity.mustBeOf(id, true)
+  identity.assertOwner(id, true)
   return identity
 }
 
@@ -243,11 +244,11 @@ function unusedIndexAfter(lastIndex: number, nowMs: number): number {
 
 /** @throws UsageError */
 function resolveAddress(
-  { id, said, listed }: SeedServer,
+  { id, explicit, listed }: SeedServer,
   { members }: Configuration,
 ): Member {
   const loggedMember = members.find((member) => member.id === id)
-  const ownMember = said ?? (loggedMember ? fromRaftMember(loggedMember) : listed)
+  const ownMember = explicit ?? (loggedMember ? fromRaftMember(loggedMember) : listed)
   if (ownMember) return ownMember
   throw new UsageError(`the cluster has no server ${id}; give its --address`)
 }

@@ -58,7 +58,7 @@ export function addBackupCommands(program: Command): void {
         const explicitMember = hasExplicitAddress ? listedMember : undefined
         if (file === undefined) await assertStopped(readLoggedCluster(id, folder))
         const restored = restore(
-          { id, said: explicitMember, listed: listedMember },
+          { id, explicit: explicitMember, listed: listedMember },
           folder,
           file ?? null,
         )

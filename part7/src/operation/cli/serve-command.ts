@@ -119,7 +119,7 @@ async function serve(options: ServeCommandOptions, command: Command): Promise<vo
   const serveOptions = {
     id,
     members,
-    ...(hasClusterFlag && { said: cluster }),
+    ...(hasClusterFlag && { explicit: cluster }),
     ...(options.address && ownMember && { own: ownMember }),
     ...(listedMember && { listed: listedMember }),
     join: joinAddresses,

@@ -77,10 +77,10 @@ export class StoredIdentity {
    *
    * @throws StartError
    */
-  mustBeOf(id: number, mustHaveOwner: boolean, machine?: MachineId): void {
-    this.mustRun(machine)
+  assertOwner(id: number, needsOwner: boolean, machine?: MachineId): void {
+    this.assertMachine(machine)
     let ownerId = this.read('id')?.split('@')[0] ?? null
-    if (ownerId === null && !mustHaveOwner) {
+    if (ownerId === null && !needsOwner) {
       ownerId = String(id)
       this.write('id', withMachine(ownerId, machine))
     }
@@ -98,7 +98,7 @@ export class StoredIdentity {
   }
 
   /** A read-only check, so it can come before the log is opened. @throws StartError */
-  mustRun(machine: MachineId): void {
+  assertMachine(machine: MachineId): void {
     if (this.machine === machine) return
     // Parts 4 to 6 write a log, but no ID.
     if (this.read('id') === null && !hasRecords(this.directory)) return
@@ -109,7 +109,7 @@ export class StoredIdentity {
   }
 
   /** For other programs; start-up.ts has its own check. @throws StartError */
-  mustBeIn(cluster: string): void {
+  assertCluster(cluster: string): void {
     if (this.cluster === null || this.cluster === cluster) return
     throw new StartError(
       `${this.directory} belongs to cluster ${this.cluster}, but the server is joining ` +

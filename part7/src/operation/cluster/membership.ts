@@ -10,7 +10,7 @@ import type { Configurations } from '../../configuration.ts'
 import type { Clock, OnOutcome, Outcome, Report } from '../../messages.ts'
 import { fromRaftMember, type Member, toRaftMember } from './members.ts'
 
-export type MembershipAnswer =
+export type MembershipResponse =
   | { readonly outcome: 'done' }
   | {
       readonly outcome: 'not done'
@@ -48,7 +48,7 @@ export interface MembershipOptions {
   /** How long a request may wait before its outcome is reported as unknown. */
   readonly timeoutMs?: number
   /** Returns a reason to reject a proposed member, or null to accept it. */
-  readonly objection?: (member: Member) => string | null
+  readonly rejectionReason?: (member: Member) => string | null
   /** The same, for what only the server at that address can tell. `force` skips it. */
   readonly checkAddress?: (member: Member) => Promise<Outcome | null>
   /** Called when this server begins to transfer its leadership. */
@@ -56,7 +56,7 @@ export interface MembershipOptions {
 }
 
 interface Waiter {
-  readonly onAnswer: (answer: MembershipAnswer) => void
+  readonly sendResponse: (response: MembershipResponse) => void
   timer: unknown
 }
 
@@ -76,14 +76,14 @@ export class Membership {
     clock,
     consensus,
     timeoutMs,
-    objection,
+    rejectionReason,
     checkAddress,
     onTransfer,
   }: MembershipOptions) {
     this.clock = clock
     this.consensus = consensus
     this.timeoutMs = timeoutMs ?? DEFAULT_TIMEOUT_MS
-    this.rejectionReason = objection ?? (() => null)
+    this.rejectionReason = rejectionReason ?? (() => null)
     this.checkAddress = checkAddress
     this.onTransfer = onTransfer
   }
@@ -117,22 +117,27 @@ export class Membership {
   /**
    * Adds a server, or changes its addresses.
    *
-   * @param onAnswer is called once, possibly before this returns.
+   * @param sendResponse is called once, possibly before this returns.
    * @param force skips `checkAddress` and the check for a responsive quorum.
    * @returns a function that cancels the callback, for when the client disconnects.
    */
-  add(member: Member, onAnswer: Waiter['onAnswer'], force = false): () => void {
+  add(member: Member, sendResponse: Waiter['sendResponse'], force = false): () => void {
     const problem = this.validateMember(member)
     if (problem) {
-      onAnswer({ outcome: 'not done', reason: problem, leaderId: null, isFinal: true })
+      sendResponse({
+        outcome: 'not done',
+        reason: problem,
+        leaderId: null,
+        isFinal: true,
+      })
       return () => {}
     }
     const change = { add: toRaftMember(member) }
     const { checkAddress } = this
-    if (force || !checkAddress) return this.requestChange(change, onAnswer, force)
+    if (force || !checkAddress) return this.requestChange(change, sendResponse, force)
     return this.submit(
       `check ${JSON.stringify(change)}`,
-      onAnswer,
+      sendResponse,
       async (onOutcome) => {
         const rejection = await checkAddress(member)
         if (rejection) onOutcome(rejection)
@@ -142,18 +147,18 @@ export class Membership {
   }
 
   /** Removes a server. */
-  remove(id: number, onAnswer: Waiter['onAnswer'], force = false): () => void {
-    return this.requestChange({ remove: id }, onAnswer, force)
+  remove(id: number, sendResponse: Waiter['sendResponse'], force = false): () => void {
+    return this.requestChange({ remove: id }, sendResponse, force)
   }
 
   /** Makes another server the leader: the given one, or the best responsive one. */
-  transfer(to: number | null, onAnswer: Waiter['onAnswer']): () => void {
+  transfer(to: number | null, sendResponse: Waiter['sendResponse']): () => void {
     const { changes, report } = this.consensusState()
     if (report.isLeader && report.id === to && !changes.handover) {
-      onAnswer({ outcome: 'done' })
+      sendResponse({ outcome: 'done' })
       return () => {}
     }
-    return this.submit(`transfer to ${to}`, onAnswer, (onOutcome) => {
+    return this.submit(`transfer to ${to}`, sendResponse, (onOutcome) => {
       const earlier = changes.handover
       changes.handOver(to, onOutcome)
       if (changes.handover && !earlier) this.onTransfer?.(changes.handover.target.id)
@@ -168,10 +173,10 @@ export class Membership {
 
   private requestChange(
     change: Change,
-    onAnswer: Waiter['onAnswer'],
+    sendResponse: Waiter['sendResponse'],
     force: boolean,
   ): () => void {
-    return this.submit(JSON.stringify(change), onAnswer, (onOutcome) => {
+    return this.submit(JSON.stringify(change), sendResponse, (onOutcome) => {
       this.consensus().changes.request(change, onOutcome, force)
     })
   }
@@ -193,10 +198,10 @@ export class Membership {
 
   private submit(
     requestKey: string,
-    onAnswer: Waiter['onAnswer'],
+    sendResponse: Waiter['sendResponse'],
     start: (onOutcome: OnOutcome) => void,
   ): () => void {
-    const waiter: Waiter = { onAnswer, timer: null }
+    const waiter: Waiter = { sendResponse, timer: null }
     const existingWaiters = this.waitersByRequest.get(requestKey)
     const waiters = existingWaiters ?? new Set()
     waiters.add(waiter)
@@ -205,10 +210,10 @@ export class Membership {
     this.waitersByRequest.set(requestKey, waiters)
     start((outcome) => {
       this.waitersByRequest.delete(requestKey)
-      const answer = this.toAnswer(outcome)
+      const response = this.toResponse(outcome)
       for (const each of [...waiters]) {
         this.removeWaiter(each, waiters)
-        each.onAnswer(answer)
+        each.sendResponse(response)
       }
     })
     return () => this.removeWaiter(waiter, waiters)
@@ -220,7 +225,7 @@ export class Membership {
       if (this.consensus().changes.learner) return this.startTimeout(waiter, waiters)
       this.removeWaiter(waiter, waiters)
       const reason = `the change was not decided within ${this.timeoutMs} ms`
-      waiter.onAnswer({ outcome: 'unknown', reason })
+      waiter.sendResponse({ outcome: 'unknown', reason })
     }, this.timeoutMs)
   }
 
@@ -229,7 +234,7 @@ export class Membership {
     waiters.delete(waiter)
   }
 
-  private toAnswer({ outcome, reason, ...rest }: Outcome): MembershipAnswer {
+  private toResponse({ outcome, reason, ...rest }: Outcome): MembershipResponse {
     if (outcome === 'done') return { outcome }
     if (outcome === 'unknown') return { outcome, reason }
     const { isLeader, leaderId } = this.consensus().report()

@@ -145,7 +145,7 @@ const HANDSHAKE_TIMEOUT_MS = 5_000
 /** Holds a server's certificates and accepts TLS connections from its peers. */
 export class ServerTls implements Security {
   readonly nameOf = serverDnsName
-  readonly faultIn = checkCertificateName
+  readonly checkCertificate = checkCertificateName
   /** The secrets currently in use. */
   secrets: Required<TlsSecrets>
   /** Why peers would reject connections from this server, or null if they wouldn't. */
@@ -221,7 +221,7 @@ export class ServerTls implements Security {
   }
 
   /** Registers a listener, so that it picks up reloaded certificates. */
-  keep<T extends Server>(server: T): T {
+  track<T extends Server>(server: T): T {
     this.servers.push(server)
     server.on('tlsClientError', (_error, socket) => socket.destroy())
     server.on('connection', (socket: Socket) => {
@@ -236,17 +236,17 @@ export class ServerTls implements Security {
     address: string,
     onConnection: (socket: TLSSocket) => void,
   ): Promise<string> {
-    const server = this.keep(createServer({ ...this.options, ALPNProtocols: ['h2'] }))
+    const server = this.track(createServer({ ...this.options, ALPNProtocols: ['h2'] }))
     server.on('secureConnection', (socket) => {
       socket.on('error', () => {}) // Whoever reads the socket sees it close.
       if (hasTrustedCertificate(socket)) return onConnection(socket)
       const { authorizationError } = socket
       const peer = socket.remoteAddress ?? 'a connection'
-      this.turnAway(peer, `no trusted certificate (${authorizationError})`)
+      this.reportRejection(peer, `no trusted certificate (${authorizationError})`)
       socket.destroy()
     })
     server.on('tlsClientError', ({ message }) => {
-      this.turnAway('a connection', `the TLS handshake failed (${message})`)
+      this.reportRejection('a connection', `the TLS handshake failed (${message})`)
     })
     try {
       this.listeners.push(...(await listenOnAll(server, address)))
@@ -266,8 +266,8 @@ export class ServerTls implements Security {
     for (const socket of this.sockets) socket.destroy()
   }
 
-  turnAway(peer: string, reason: string): void {
-    this.warnings.say(`rejected ${peer}: ${reason}`)
+  reportRejection(peer: string, reason: string): void {
+    this.warnings.warn(`rejected ${peer}: ${reason}`)
   }
 }
 
@@ -281,11 +281,12 @@ async function checkHandshake(
   secrets: Required<TlsSecrets>,
   { id, files: { tlsCert, tlsKey, tlsCa } }: ServerTlsOptions,
 ): Promise<string | null> {
-  const { asServer, asClient } = await shakeHands(secrets, serverDnsName(id)).catch(
-    ({ message }: Error) => {
-      throw new UsageError(`${tlsCert} with ${tlsKey} cannot be used: ${message}`)
-    },
-  )
+  const { asServer, asClient } = await performHandshake(
+    secrets,
+    serverDnsName(id),
+  ).catch(({ message }: Error) => {
+    throw new UsageError(`${tlsCert} with ${tlsKey} cannot be used: ${message}`)
+  })
   const advice =
     'use a certificate whose chain allows both serverAuth and clientAuth in ' +
     'extendedKeyUsage'
@@ -306,7 +307,7 @@ async function checkHandshake(
 }
 
 /** Connects to ourselves in memory. @returns each role's error code, if it has one. */
-async function shakeHands(secrets: Required<TlsSecrets>, servername: string) {
+async function performHandshake(secrets: Required<TlsSecrets>, servername: string) {
   const [serverEnd, clientEnd] = duplexPair()
   // Each side finishes the handshake regardless, so that we get both verdicts.
   const options = { ...secrets, rejectUnauthorized: false }

@@ -15,7 +15,7 @@ import { ImpossibleOperation, isRead, type Read } from '../../kv.ts'
 import type { Answer, Consistency, KeyValueService } from '../../service.ts'
 import type { Request } from '../../sessions.ts'
 import { parseMemberJson } from '../cluster/members.ts'
-import type { Membership, MembershipAnswer } from '../cluster/membership.ts'
+import type { Membership, MembershipResponse } from '../cluster/membership.ts'
 import { forwardingPrefix } from '../embedding.ts'
 import { authenticate } from './auth.ts'
 import { LogFeed } from './feed.ts'
@@ -23,7 +23,6 @@ import type { Metrics } from './metrics.ts'
 import { type OriginAllowlist, withOriginCheck } from './origin.ts'
 import { type Credentials, proxyForPages } from './proxy.ts'
 import {
-  answerToReply,
   errorReply,
   eventStreamReply,
   failureToReply,
@@ -32,6 +31,7 @@ import {
   type HttpApp,
   jsonReply,
   ndjsonReply,
+  outcomeToReply,
   RETRY_AFTER,
   type Reply,
   resultToReply,
@@ -147,13 +147,13 @@ function storeRoutes({ service, node, metrics }: HttpOptions): Routes {
   ): Promise<Reply> => {
     const stopTimer = metrics.start(operation.op)
     return new Promise((resolve) => {
-      const onAnswer = (answer: Answer) => {
-        stopTimer(answer.outcome)
-        resolve(answerToReply(call, operation, answer, node.httpOf))
+      const sendResponse = (response: Answer) => {
+        stopTimer(response.outcome)
+        resolve(outcomeToReply(call, operation, response, node.httpOf))
       }
       const cancel = isRead(operation)
-        ? service.read(operation, consistency, onAnswer)
-        : service.request(operation, onAnswer)
+        ? service.read(operation, consistency, sendResponse)
+        : service.request(operation, sendResponse)
       // 'close' also fires after the reply, when canceling is a no-op.
       call.outgoing.once('close', cancel)
     })
@@ -179,10 +179,10 @@ function storeRoutes({ service, node, metrics }: HttpOptions): Routes {
     parseQuery(call, [])
     // With `Expect: 100-continue`, redirect the client before it sends the body.
     const rejection = call.incoming.headers.expect
-      ? service.refusalOf('linearizable')
+      ? service.readRejection('linearizable')
       : null
     if (rejection)
-      return answerToReply(
+      return outcomeToReply(
         call,
         { op, key: parseKey(call), value: '' },
         rejection,
@@ -229,7 +229,7 @@ function snapshotRoutes({ service, node }: HttpOptions): Routes {
   const backUp = async (call: RequestContext): Promise<Reply> => {
     parseQuery(call, [])
     // Once this read returns, the server has applied every earlier write.
-    const answer = await new Promise<Answer>((resolve) => {
+    const response = await new Promise<Answer>((resolve) => {
       const cancel = service.read(
         { op: 'list', prefix: '', limit: 1 },
         'follower',
@@ -237,7 +237,7 @@ function snapshotRoutes({ service, node }: HttpOptions): Routes {
       )
       call.outgoing.once('close', cancel)
     })
-    if (answer.outcome !== 'done') return failureToReply(call, answer, node.httpOf)
+    if (response.outcome !== 'done') return failureToReply(call, response, node.httpOf)
     // The file closes when it's read to the end, which never happens for HEAD.
     const isHead = call.incoming.method === 'HEAD'
     const body = isHead ? Readable.from([]) : await node.openSnapshot()
@@ -266,14 +266,14 @@ function membershipRoutes({ membership, node }: HttpOptions): Routes {
   }
   const replyWhenDecided = (
     call: RequestContext,
-    submit: (onAnswer: (answer: MembershipAnswer) => void) => () => void,
+    submit: (sendResponse: (response: MembershipResponse) => void) => () => void,
   ): Promise<Reply> => {
     return new Promise((resolve) => {
-      const cancel = submit((answer) => {
+      const cancel = submit((response) => {
         resolve(
-          answer.outcome === 'done'
+          response.outcome === 'done'
             ? jsonReply(200, membership.view())
-            : failureToReply(call, answer, node.httpOf),
+            : failureToReply(call, response, node.httpOf),
         )
       })
       call.outgoing.once('close', cancel)
@@ -286,8 +286,8 @@ function membershipRoutes({ membership, node }: HttpOptions): Routes {
         const body = await readJsonObject(call)
         const member = orBadRequest(() => parseMemberJson(body))
         const force = isForced(call)
-        return replyWhenDecided(call, (onAnswer) =>
-          membership.add(member, onAnswer, force),
+        return replyWhenDecided(call, (sendResponse) =>
+          membership.add(member, sendResponse, force),
         )
       },
     },
@@ -295,8 +295,8 @@ function membershipRoutes({ membership, node }: HttpOptions): Routes {
       DELETE(call) {
         const id = parseServerId(call.path.slice('/members/'.length))
         const force = isForced(call)
-        return replyWhenDecided(call, (onAnswer) =>
-          membership.remove(id, onAnswer, force),
+        return replyWhenDecided(call, (sendResponse) =>
+          membership.remove(id, sendResponse, force),
         )
       },
     },
@@ -305,8 +305,8 @@ function membershipRoutes({ membership, node }: HttpOptions): Routes {
         const { to } = (await readJsonObject(call, {})) as { to?: unknown }
         const target = to === undefined || to === null ? null : parseServerId(to)
         parseQuery(call, [])
-        return replyWhenDecided(call, (onAnswer) =>
-          membership.transfer(target, onAnswer),
+        return replyWhenDecided(call, (sendResponse) =>
+          membership.transfer(target, sendResponse),
         )
       },
     },

@@ -42,7 +42,7 @@ export function createHttpServer(
 ): Server {
   const gatedListener = withAdmissionControl(listener)
   const server = tls
-    ? tls.keep(createTlsServer({ ...LIMITS, ...tls.options }, gatedListener))
+    ? tls.track(createTlsServer({ ...LIMITS, ...tls.options }, gatedListener))
     : createServer(LIMITS, gatedListener)
   server.maxConnections = maxConnections
   server.setTimeout(Math.max(IDLE_TIMEOUT_MS, 2 * timeoutMs))

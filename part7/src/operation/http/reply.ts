@@ -4,7 +4,7 @@ import { TLSSocket } from 'node:tls'
 import { holds, type Operation, tooLong } from '../../kv.ts'
 import type { Answer } from '../../service.ts'
 import type { Request, Result } from '../../sessions.ts'
-import type { MembershipAnswer } from '../cluster/membership.ts'
+import type { MembershipResponse } from '../cluster/membership.ts'
 import {
   type Incoming,
   type Outgoing,
@@ -47,31 +47,31 @@ export function errorReply(status: number, reason: string, headers?: Headers): R
 /** In seconds. Most elections finish sooner, so a retry may well succeed. */
 export const RETRY_AFTER = { 'Retry-After': '1' }
 
-export function answerToReply(
+export function outcomeToReply(
   call: RequestContext,
   request: Request | Operation,
-  answer: Answer,
+  response: Answer,
   httpOf: HttpAddressLookup,
 ): Reply {
-  if (answer.outcome === 'done') return resultToReply(call, request, answer.result)
-  return failureToReply(call, answer, httpOf)
+  if (response.outcome === 'done') return resultToReply(call, request, response.result)
+  return failureToReply(call, response, httpOf)
 }
 
 /** Looks up a server's HTTP address (host:port). */
 export type HttpAddressLookup = (id: number) => string | undefined
 
-type Failure = Exclude<Answer | MembershipAnswer, { outcome: 'done' }>
+type Failure = Exclude<Answer | MembershipResponse, { outcome: 'done' }>
 
 export function failureToReply(
   call: RequestContext,
-  answer: Failure,
+  response: Failure,
   httpOf: HttpAddressLookup,
 ): Reply {
-  const { outcome, reason } = answer
+  const { outcome, reason } = response
   const body = { error: reason, outcome }
   if (outcome === 'unknown') return jsonReply(504, body)
-  if ('isFinal' in answer && answer.isFinal) return jsonReply(409, body)
-  const { leaderId } = answer
+  if ('isFinal' in response && response.isFinal) return jsonReply(409, body)
+  const { leaderId } = response
   const address = leaderId === null ? undefined : httpOf(leaderId)
   if (address === undefined) {
     return jsonReply(503, body, RETRY_AFTER)

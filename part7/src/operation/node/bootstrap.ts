@@ -138,7 +138,7 @@ export class Bootstrap implements ClusterIdentity {
     const text =
       `clusters ${this.cluster} and ${cluster} share addresses, and clients could write ` +
       'to both; see "Two clusters" in docs/running.md'
-    this.warnings.say(text)
+    this.warnings.warn(text)
     this.options.embedding?.onProblem('two clusters', text)
   }
 
@@ -149,7 +149,7 @@ export class Bootstrap implements ClusterIdentity {
   /** Makes the first decision. Call this before Raft starts. @throws StartError */
   prepare(): void {
     const { id, join } = this.options
-    this.stored.mustBeOf(id, join.length > 0 && !this.isEmpty, this.machine)
+    this.stored.assertOwner(id, join.length > 0 && !this.isEmpty, this.machine)
     this.noteCommitted()
     this.decide(null)
   }
@@ -157,7 +157,7 @@ export class Bootstrap implements ClusterIdentity {
   /** Asks the peers now whether an earlier rejection still holds. @throws StartError */
   async checkRejection(own: Member): Promise<void> {
     if (!this.stored.rejection(this.isEmpty)) return
-    const { peers, failures } = await this.askPeers(own, this.options.members)
+    const { peers, failures } = await this.fetchPeerStatuses(own, this.options.members)
     this.decide(peers, failures)
   }
 
@@ -165,8 +165,8 @@ export class Bootstrap implements ClusterIdentity {
    * @param said the servers in `--cluster`, if that was given.
    * @throws NotDone or StartError, after it has stopped Raft and called `onRejected`.
    */
-  async run(own: Member, said: readonly Member[]): Promise<void> {
-    await this.askUntilSettled(own, said).catch((error) => this.reject(error))
+  async run(own: Member, explicit: readonly Member[]): Promise<void> {
+    await this.pollUntilSettled(own, explicit).catch((error) => this.reject(error))
     if (this.rejection) throw this.rejection
   }
 
@@ -174,7 +174,10 @@ export class Bootstrap implements ClusterIdentity {
     this.stopController.abort()
   }
 
-  private async askUntilSettled(own: Member, said: readonly Member[]): Promise<void> {
+  private async pollUntilSettled(
+    own: Member,
+    explicit: readonly Member[],
+  ): Promise<void> {
     const { clock } = this.network
     const { members, join, logger } = this.options
     const { signal } = this.stopController
@@ -182,10 +185,13 @@ export class Bootstrap implements ClusterIdentity {
     const delayMs = join.length > 0 ? QUORUM_DELAY_MS : foundingMs
     const eagerUntil = clock.now() + FOUNDING_DELAY_MS
     let silentSince = clock.now()
-    let hasAsked = false
+    let hasRequested = false
     do {
       const { isStarted } = this
-      const { peers, failures } = await this.askPeers(own, isStarted ? said : members)
+      const { peers, failures } = await this.fetchPeerStatuses(
+        own,
+        isStarted ? explicit : members,
+      )
       if (signal.aborted) return
       // Responses from before it became a member would deny that it is one.
       if (isStarted !== this.isStarted) continue
@@ -195,20 +201,20 @@ export class Bootstrap implements ClusterIdentity {
       const isEager = clock.now() < eagerUntil
       if (!isEager || join.length > 0) this.explainDelay(peers, failures)
       const contact =
-        decision.state === 'join' && decision.asks ? decision.contact : null
+        decision.state === 'join' && decision.requestsJoin ? decision.contact : null
       // Removed right after it joined or moved. It will exit like any removed member.
-      const isLeaving = hasAsked && isStarted && contact?.removed.includes(own.id)
+      const isLeaving = hasRequested && isStarted && contact?.removed.includes(own.id)
       const through = !isLeaving && contact?.address
-      if (through && !hasAsked)
+      if (through && !hasRequested)
         logger.info({ join: [through] }, `joining the cluster through ${through}`)
-      if (through) await this.askToBeAdded(own, through)
-      if (through) hasAsked = true
+      if (through) await this.requestJoin(own, through)
+      if (through) hasRequested = true
       const pauseMs = isEager || through ? EAGER_INTERVAL_MS : IDLE_INTERVAL_MS
       await new Promise<void>((resolve) => clock.setTimeout(resolve, pauseMs))
     } while (!signal.aborted && !this.isSettled(own))
     if (signal.aborted) return
     // Otherwise "waiting for a leader" could remain the last line of a healthy server.
-    if (!hasAsked) return logger.info('has started up, and its cluster has a leader')
+    if (!hasRequested) return logger.info('has started up, and its cluster has a leader')
     const joined = this.consensus().configurations.members.map(fromRaftMember)
     const ids = joined.map(({ id }) => id).join(', ')
     logger.info({ members: joined }, `joined the cluster; its members are ${ids}`)
@@ -245,7 +251,7 @@ export class Bootstrap implements ClusterIdentity {
       this.consensus().configurations.mayFound =
         decision.state === 'resume' || (decision.state === 'found' && decision.mayLead)
     }
-    if (decision.why) this.warnings.say(decision.why)
+    if (decision.why) this.warnings.warn(decision.why)
     return decision
   }
 
@@ -256,19 +262,19 @@ export class Bootstrap implements ClusterIdentity {
       ...leaderless.map(({ address }) => `${address} knows no leader`),
       ...failures.map(({ reason }) => reason),
     ]
-    for (const reason of reasons) this.warnings.say(`waiting for a leader: ${reason}`)
+    for (const reason of reasons) this.warnings.warn(`waiting for a leader: ${reason}`)
   }
 
   /** Asks the servers in its flags, and the members it knows, since those may be gone. */
-  private async askPeers(own: Member, listed: readonly Member[]) {
+  private async fetchPeerStatuses(own: Member, listed: readonly Member[]) {
     const { role } = this.consensus()
     const known = [...listed, ...(this.loggedMembers ?? this.learned)]
     const flagged = [...this.options.join, ...listed.map(({ http }) => http)]
     // A member that has moved may win the election, and must then add itself.
-    const isAsked = (http: string) => http !== own.http || role === 'Leader'
+    const shouldFetch = (http: string) => http !== own.http || role === 'Leader'
     const others = known.filter(({ id }) => id !== own.id).map(({ http }) => http)
     const addresses = new Set(
-      [...this.options.join, ...others, own.http].filter(isAsked),
+      [...this.options.join, ...others, own.http].filter(shouldFetch),
     )
     const peers: Peer[] = []
     const failures: Failure[] = []
@@ -276,7 +282,7 @@ export class Bootstrap implements ClusterIdentity {
       const advice = `give ${settingName('join', this.machine)} a member's HTTP address`
       failures.push({ reason: `${own.http} is this server's own address; ${advice}` })
     }
-    const ask = async (address: string) => {
+    const fetchPeer = async (address: string) => {
       const reply = await fetchOnce<PeerStatus>(this.network, address, '/status')
       if (reply.outcome !== 'done') return void failures.push(reply)
       const { cluster, members } = reply.result
@@ -291,7 +297,7 @@ export class Bootstrap implements ClusterIdentity {
       const listsOurAddress = members.map(formatMember).includes(formatMember(own))
       peers.push({ ...reply.result, address, listedId, listsOurAddress })
     }
-    await Promise.all([...addresses].map(ask))
+    await Promise.all([...addresses].map(fetchPeer))
     return { peers, failures }
   }
 
@@ -305,7 +311,7 @@ export class Bootstrap implements ClusterIdentity {
   }
 
   /** @throws NotDone if it's rejected for good. */
-  private askToBeAdded(own: Member, through: string): Promise<void> {
+  private requestJoin(own: Member, through: string): Promise<void> {
     const { network, warnings, stored } = this
     let leader = through
     return withTransport(network, JOIN_ATTEMPT_MS, async (transport, timeout) => {
@@ -313,7 +319,7 @@ export class Bootstrap implements ClusterIdentity {
       const admin = new Admin({
         ...{ ...network, servers: [through], transport, signal },
         onRedirect: (_, to) => (leader = to),
-        onRetry: (reason) => warnings.say(`retrying the join: ${reason}`),
+        onRetry: (reason) => warnings.warn(`retrying the join: ${reason}`),
       })
       await admin.add(own).catch(({ message }: Error) => {
         if (signal.aborted) return

@@ -19,39 +19,42 @@ export interface GuardedServiceOptions extends KeyValueServiceOptions {
 }
 
 /** A write that has committed, but is on too few disks. */
-interface HeldAnswer {
+interface HeldResponse {
   readonly index: number
-  readonly answer: Answer
-  readonly onAnswer: (answer: Answer) => void
+  readonly response: Answer
+  readonly sendResponse: (response: Answer) => void
   readonly timer: unknown
 }
 
 export class GuardedService extends KeyValueService {
   private readonly options: GuardedServiceOptions
-  private readonly held = new Set<HeldAnswer>()
+  private readonly held = new Set<HeldResponse>()
 
   constructor(options: GuardedServiceOptions) {
     super(options)
     this.options = options
   }
 
-  override request(request: Request, onAnswer: (answer: Answer) => void): () => void {
+  override request(
+    request: Request,
+    sendResponse: (response: Answer) => void,
+  ): () => void {
     const { clock, consensus, lostLogs, whyNoResult } = this.options
     const { isLeader } = consensus().report()
     const reason =
       isLeader && (lostLogs.whyNoWrites(clock.now()) ?? whyNoResult?.(request))
     if (reason) {
-      onAnswer({ outcome: 'not done', reason, leaderId: null })
+      sendResponse({ outcome: 'not done', reason, leaderId: null })
       return () => {}
     }
-    return super.request(request, (answer) => {
-      if (answer.outcome !== 'done') return onAnswer(answer)
+    return super.request(request, (response) => {
+      if (response.outcome !== 'done') return sendResponse(response)
       // Either problem can come to light while the entry is in flight.
       const reason = whyNoResult?.(request)
       const index = consensus().report().commitIndex
-      if (reason) onAnswer({ outcome: 'unknown', reason })
-      else if (lostLogs.isDurable(index)) onAnswer(answer)
-      else this.hold(index, answer, onAnswer)
+      if (reason) sendResponse({ outcome: 'unknown', reason })
+      else if (lostLogs.isDurable(index)) sendResponse(response)
+      else this.hold(index, response, sendResponse)
     })
   }
 
@@ -68,25 +71,29 @@ export class GuardedService extends KeyValueService {
   private releaseDurable(): void {
     for (const each of this.held) {
       if (!this.options.lostLogs.isDurable(each.index)) return
-      this.release(each, each.answer)
+      this.release(each, each.response)
     }
   }
 
-  private hold(index: number, answer: Answer, onAnswer: HeldAnswer['onAnswer']): void {
+  private hold(
+    index: number,
+    response: Answer,
+    sendResponse: HeldResponse['sendResponse'],
+  ): void {
     const { clock, timeoutMs } = this.options
     const timer = clock.setTimeout(() => this.giveUp(held), timeoutMs)
-    const held: HeldAnswer = { index, answer, onAnswer, timer }
+    const held: HeldResponse = { index, response, sendResponse, timer }
     this.held.add(held)
   }
 
-  private giveUp(held: HeldAnswer): void {
+  private giveUp(held: HeldResponse): void {
     const reason = this.options.lostLogs.describe() ?? 'it reached too few disks in time'
     this.release(held, { outcome: 'unknown', reason })
   }
 
-  private release(held: HeldAnswer, answer: Answer): void {
+  private release(held: HeldResponse, response: Answer): void {
     this.options.clock.clearTimeout(held.timer)
     this.held.delete(held)
-    held.onAnswer(answer)
+    held.sendResponse(response)
   }
 }

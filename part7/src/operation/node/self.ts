@@ -27,7 +27,7 @@ export interface LocalMemberOptions {
   /** Its address in the default cluster, if it has one. */
   readonly listed?: Member
   /** The cluster from `--cluster`, if that was given. */
-  readonly said?: readonly Member[]
+  readonly explicit?: readonly Member[]
   /** Servers to contact in order to join the cluster. */
   readonly join: readonly string[]
   /** Host names to accept in addition to those of the members. */
@@ -124,7 +124,7 @@ export class LocalMember {
   }
 
   private startUp(): Promise<void> {
-    return this.bootstrap.run(this.own, this.options.said ?? [])
+    return this.bootstrap.run(this.own, this.options.explicit ?? [])
   }
 
   /**
@@ -165,8 +165,9 @@ export class LocalMember {
 
   /** The command line comes first, then the log, then the default cluster. */
   private resolveAddress(): Member {
-    const { id, listed, said } = this.options
-    const explicitMember = this.options.own ?? said?.find((member) => member.id === id)
+    const { id, listed, explicit } = this.options
+    const explicitMember =
+      this.options.own ?? explicit?.find((member) => member.id === id)
     if (explicitMember) return explicitMember
     const { members } = this.consensus.configurations
     const loggedMember = members.find((member) => member.id === id)
@@ -181,7 +182,7 @@ export class LocalMember {
    * `--cluster` only applies on the first start. After that, the log takes precedence.
    */
   private warnIfLogDiffers(): void {
-    const { said, logger, join, embedding } = this.options
+    const { explicit, logger, join, embedding } = this.options
     const { configurations } = this.consensus
     const { latest } = configurations
     if (latest.index > 0 && !configurations.isOurs(latest)) {
@@ -190,7 +191,11 @@ export class LocalMember {
     }
     const members = latest.configuration.members.map(fromRaftMember)
     const loggedMembers = members.map(formatMember).join(',')
-    if (latest.index > 0 && said && loggedMembers !== said.map(formatMember).join(',')) {
+    if (
+      latest.index > 0 &&
+      explicit &&
+      loggedMembers !== explicit.map(formatMember).join(',')
+    ) {
       const list = settingName('cluster', embedding?.machine)
       logger.warn(`ignoring ${list}; the members in the log are ${loggedMembers}`)
     }

@@ -80,7 +80,7 @@ export async function startServer(options: ServeOptions): Promise<KeyValueServer
     const tls = options.tls ? new ServerTls({ id, files: options.tls, logger }) : null
     await tls?.verify()
     assertNoUnfinishedRestore(folder)
-    new StoredIdentity(folder).mustRun(embedding?.machine)
+    new StoredIdentity(folder).assertMachine(embedding?.machine)
     assertCompatibleDirectory(folder, 7)
     createDataDirectory(folder, (text) => {
       logger.warn(text)
@@ -179,7 +179,7 @@ export class KeyValueServer {
       clock,
       consensus,
       timeoutMs,
-      objection: (member) =>
+      rejectionReason: (member) =>
         checkTransportSecurity(member, options, tls) ??
         (tls && member.id !== id ? tls.whyNoPeers : null),
       checkAddress: (member) => checkNewAddress(network, consensus(), member),
@@ -206,7 +206,7 @@ export class KeyValueServer {
       members: members.map(toRaftMember),
       raftAddressOf: (member) => fromRaftMember(member).raft,
       identity: bootstrap,
-      onRefusal: (text) => warnings.say(text),
+      onRejection: (text) => warnings.warn(text),
       onFatal,
       clock,
       random: Math.random,
@@ -219,7 +219,7 @@ export class KeyValueServer {
         canSnapshot: () => this.snapshots.mayStart(),
       },
       onChange: (report) => this.onChange(report),
-      onHeartbeat: (message) => this.status.hear(message),
+      onHeartbeat: (message) => this.status.noteHeartbeat(message),
       hasLostLog: () => lostLogs.ids.has(id),
       onLogStatus(peerId, hasLostLog) {
         lostLogs.note(peerId, hasLostLog)
@@ -297,17 +297,17 @@ export class KeyValueServer {
    */
   async handOver(): Promise<void> {
     const { logger } = this.options
-    const successor = this.status.heir()
+    const successor = this.status.successor()
     if (!this.raftServer.consensus.report().isLeader || successor === null) return
     await new Promise<void>((resolve) => {
-      this.membership.transfer(successor, (answer) => {
-        const isDone = answer.outcome === 'done'
+      this.membership.transfer(successor, (response) => {
+        const isDone = response.outcome === 'done'
         if (isDone)
           logger.info({ heir: successor }, `has handed leadership over to ${successor}`)
         else
           logger.warn(
             { heir: successor },
-            `leadership transfer failed: ${answer.reason}`,
+            `leadership transfer failed: ${response.reason}`,
           )
         resolve()
       })

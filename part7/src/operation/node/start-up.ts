@@ -10,7 +10,7 @@ import type { PeerStatus } from '../http/admin.ts'
 /** `why` is for the operator. */
 export type Decision = { readonly row: number; readonly why?: string } & (
   | { readonly state: 'found'; readonly mayLead: boolean }
-  | { readonly state: 'join'; readonly contact: Witness; readonly asks: boolean }
+  | { readonly state: 'join'; readonly contact: Witness; readonly requestsJoin: boolean }
   | { readonly state: 'resume' }
   | { readonly state: 'wait'; readonly isClosed?: boolean; readonly needsQuorum?: true }
   | { readonly state: 'stop'; readonly why: string; readonly rejection?: Rejection }
@@ -82,26 +82,26 @@ export function decide(facts: Facts): Decision {
   const rival = peers.find((peer) => peer.cluster && knowsLeader(peer))
   if (flag === '--join' && cluster && !isLed && rival)
     return besideRival(facts, rival, witnesses)
-  const refusal = failures.find(({ isFinal, isOtherMachine }) =>
+  const finalFailure = failures.find(({ isFinal, isOtherMachine }) =>
     flag === '--join' ? isFinal : isOtherMachine && !cluster && !contact,
   )
-  if (!isStarted && !isLed && refusal)
-    return { row: 7, state: 'stop', why: cannotJoin(facts, refusal.reason) }
+  if (!isStarted && !isLed && finalFailure)
+    return { row: 7, state: 'stop', why: cannotJoin(facts, finalFailure.reason) }
 
   const copy = witnesses.find((peer) => leads(peer) && !hasHeardOf(id, peer))
   if (isStarted && copy) return { row: 8, state: 'resume', why: oldCopy(facts, copy) }
   if (contact && knowsLeader(contact) && !contact.listsOurAddress) {
-    if (flag === '--join') return { row: 9, state: 'join', contact, asks: true }
+    if (flag === '--join') return { row: 9, state: 'join', contact, requestsJoin: true }
     const isNew = !isStarted && !hasStarted(id, contact)
     // Entries without a cluster ID are from part 6, or from a first election.
     if (flag === '--cluster' && isNew && (isEmpty || cluster))
-      return { row: 10, state: 'join', contact, asks: true }
+      return { row: 10, state: 'join', contact, requestsJoin: true }
   }
   if (!isEmpty || (cluster && facts.hasLeader)) return { row: 11, state: 'resume' }
 
   if (cluster && !isLed && !isJoining && facts.peers)
     return { row: 12, state: 'wait', why: emptyLog(facts) }
-  if (contact) return { row: 13, state: 'join', contact, asks: false }
+  if (contact) return { row: 13, state: 'join', contact, requestsJoin: false }
   if (flag !== '--cluster' || cluster || isJoining)
     return {
       row: 14,
@@ -208,12 +208,12 @@ function lostData(
       `${cluster} has a history that this log can't be part of`
   const name = (setting: string) => settingName(setting, machine)
   // Copying files back lifts the rejection of an empty directory, but not of an old copy.
-  const putBack = isEmpty
+  const restoreHint = isEmpty
     ? ''
     : `; if you have put that back, delete ${directory}/rejected`
   return (
     `${problem}, ${source}. ` +
-    `Point ${name('data')} at its latest data${putBack}. If that data is ` +
+    `Point ${name('data')} at its latest data${restoreHint}. If that data is ` +
     `gone, replace this member under a new ${name('id')}, since IDs are never reused: ` +
     `${guide('A lost disk')}, or "${machine ? 'Backups' : 'Quorum loss'}" if most ` +
     'servers lost theirs. To abandon that cluster, stop all its servers, ' +

@@ -50,7 +50,7 @@ export class StatusTracker {
   }
 
   /** Records a heartbeat or a heartbeat reply. */
-  hear({ kind, from, args }: Message): void {
+  noteHeartbeat({ kind, from, args }: Message): void {
     this.heardAt.set(from, realClock.now())
     if (kind === 'reply') this.detectLostEntries(from, args as AppendEntriesReply)
     else this.trackProgress(args as AppendEntriesArgs)
@@ -84,7 +84,7 @@ export class StatusTracker {
   }
 
   /** The best target for a leadership transfer: responsive and most up to date. */
-  heir(): number | null {
+  successor(): number | null {
     return this.consensus.changes.successor(MAX_SILENCE_MS)
   }
 

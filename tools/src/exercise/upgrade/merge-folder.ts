@@ -103,6 +103,7 @@ function versionsByPath(
   const identifiers = identifierRenames(
     own,
     [...originals].map(({ solved }) => solved),
+    today.solved,
   )
   const oldPaths = new Map([
     ...paths,

@@ -61,7 +61,8 @@ function itemsOf(state: string): Items {
 /** Knows part 4's pairs, part 5's digest, and the lines of a snapshot from part 6 on. */
 function collect(value: unknown, items: Items): void {
   if (!(value instanceof Object)) return
-  const { key, client, answers, acknowledged, time, pair, answer } = value as Fields
+  const { key, client, responseCache, acknowledged, time, pair, answer } =
+    value as Fields
   const add = (rank: number, name: string, fields: unknown) =>
     items.set(name, { rank, fields: Object(fields) })
   const addResponse = (session: unknown, serial: unknown, result: unknown) =>
@@ -74,8 +75,11 @@ function collect(value: unknown, items: Items): void {
     )
   if (typeof key === 'string') add(RANK.key, `key ${format(key)}`, value)
   else if (client !== undefined) {
-    const { answers: _answers, ...session } = value as Fields
-    for (const [i, cached] of (Array.isArray(answers) ? answers : []).entries())
+    const { responseCache: _cache, ...session } = value as Fields
+    for (const [i, cached] of (Array.isArray(responseCache)
+      ? responseCache
+      : []
+    ).entries())
       if (cached) addResponse(client, Number(acknowledged) + 1 + i, cached.result)
     add(RANK.session, `session ${client}`, session)
   } else if (Array.isArray(answer)) addResponse(answer[0], answer[1], answer[2])

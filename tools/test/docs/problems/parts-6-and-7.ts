@@ -235,7 +235,7 @@ function learner() {
       // Two servers are a quorum, so the learner doesn't count yet.
       expect(leader.commitIndex).toBe(lastIndex)
       leader.matchIndex.set(3, matchIndex)
-      leader.changes.noteAnswer(3, {} as never)
+      leader.changes.noteAccepted(3, {} as never)
       return leader.configurations.isMember(3)
     },
   )
