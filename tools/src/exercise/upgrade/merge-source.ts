@@ -1,4 +1,5 @@
 /** Merges our changes to one source file into a learner's copy, declaration by declaration. */
+import { findBindings } from '../../source/bindings.ts'
 import { findSyntaxError } from '../../source/definitions.ts'
 import { isWritten } from '../bodies.ts'
 import { withUsed } from '../carry.ts'
@@ -217,7 +218,7 @@ class Merger {
       return { ...own, lead }
     }
     const { text, conflicts } = mergeLines(own.text, oldSolved.text, newSolved.text)
-    if (conflicts.length === 0 && isValid(text, own.name))
+    if (conflicts.length === 0 && isValid(text, own, newSolved))
       return { ...newSolved, lead, text }
     const isOwnPreferred = this.rules.prefers === 'own'
     this[isOwnPreferred ? 'outdated' : 'lost'].push(
@@ -317,7 +318,14 @@ function orderOf(blocks: Versions<ReadonlyMap<string, Declaration>>): string[] {
   return order
 }
 
-function isValid(declaration: string, name: string): boolean {
-  const code = name.includes('.') ? `class A {\n${declaration}\n}` : declaration
-  return findSyntaxError(code, 'a.ts') === null
+/** Lines can merge cleanly, and yet use a variable that the other side has renamed. */
+function isValid(merged: string, own: Declaration, ours: Declaration): boolean {
+  const asFile = (text: string) =>
+    own.name.includes('.') ? `class A {\n${text}\n}` : text
+  if (findSyntaxError(asFile(merged), 'a.ts')) return false
+  const undeclaredIn = (text: string) => [
+    ...findBindings(asFile(text), 'a.ts').undeclared,
+  ]
+  const external = [own.text, ours.text].flatMap(undeclaredIn)
+  return undeclaredIn(merged).every((name) => external.includes(name))
 }
