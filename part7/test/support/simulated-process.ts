@@ -114,7 +114,7 @@ export class SimulatedProcess {
     )
     consensus().configurations.suggestId(dependencies.random().toString(16).slice(2))
     this.identityCheck = new IdentityCheck(id, consensus(), bootstrap)
-    this.localMember = new LocalMember(options, consensus(), identity, null, bootstrap)
+    this.localMember = new LocalMember(options, consensus(), identity, bootstrap)
     const checkAddress = (member: Member) =>
       checkNewAddress(network, consensus(), member)
     this.membership = new Membership({ clock: network.clock, consensus, checkAddress })

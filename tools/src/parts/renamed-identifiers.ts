@@ -110,7 +110,6 @@ export const RENAMED_IDENTIFIERS: IdentifierMap = new Map(
     makeRoom: 'evictOverLimit',
     mayRepeat: 'isSafeToRetry',
     mustBeAbsent: 'assertAbsent',
-    mustBeIn: 'assertCluster',
     mustBeOf: 'assertOwner',
     mustRun: 'assertMachine',
     newLearning: 'newCatchUp',

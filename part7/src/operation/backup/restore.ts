@@ -176,7 +176,7 @@ function restoreSurvivor(
   const marker = new RestoreMarker(directory, 'log')
   const result = withStorage(directory, (storage) => {
     const oldCluster = replay(storage)
-    if (oldCluster.lastIndex === 0 && (identity.isStarted || identity.rejectedBy())) {
+    if (oldCluster.lastIndex === 0 && (identity.isStarted || identity.rejection(true))) {
       throw new StartError(
         `${directory} has no entries; restore a server that kept its data, or a backup`,
       )

@@ -108,22 +108,9 @@ export class StoredIdentity {
     )
   }
 
-  /** For other programs; start-up.ts has its own check. @throws StartError */
-  assertCluster(cluster: string): void {
-    if (this.cluster === null || this.cluster === cluster) return
-    throw new StartError(
-      `${this.directory} belongs to cluster ${this.cluster}, but the server is joining ` +
-        `cluster ${cluster}; give this server another directory with --data`,
-    )
-  }
-
   /** @param lastIndex the length of the log that was rejected. */
   markRejected(cluster: string, by = UNKNOWN_SERVER, lastIndex = 0): void {
     this.write('rejected', [cluster, lastIndex, by].join('\n'))
-  }
-
-  rejectedBy(): string | null {
-    return this.rejection(true)?.cluster ?? null
   }
 
   /** It no longer applies once the server has another cluster, or has its log back. */

@@ -39,9 +39,6 @@ export interface PeerStatus {
   readonly raft: string
 }
 
-/** Unlike `/members`, this never names a cluster ID that could still be overwritten. */
-const STATUS_REQUEST: HttpRequest = { method: 'GET', path: '/status' }
-
 export class Admin {
   private readonly options: AdminOptions
   private readonly client: KeyValueClient
@@ -68,18 +65,6 @@ export class Admin {
   /** The cluster's members, according to the log of the first server that responds. */
   members(): Promise<MembershipView> {
     return this.sendWithRetries({ method: 'GET', path: '/members' })
-  }
-
-  /**
-   * The status of the first server that has a leader. One without a leader may be a
-   * survivor of a cluster that a restore has replaced.
-   */
-  statusWithLeader(): Promise<PeerStatus & { readonly cluster: string }> {
-    return this.sendWithRetries(STATUS_REQUEST) as Promise<never>
-  }
-
-  async clusterId(): Promise<string> {
-    return (await this.statusWithLeader()).cluster
   }
 
   async add(member: Member, force = false): Promise<MembershipView> {
@@ -153,14 +138,9 @@ export class Admin {
     try {
       const response = await this.options.transport.request(server, request, signal)
       const reply = await toReply<MembershipView>(server, response)
-      if (reply.outcome !== 'done') {
-        if (response.statusCode >= 400) this.rejection = { server, reason: reply.reason }
-        return reply
-      }
-      const { cluster, leader } = reply.result
-      if (request !== STATUS_REQUEST || (cluster !== null && leader !== null))
-        return reply
-      return { outcome: 'not done', reason: `${server} knows no leader`, leader: null }
+      if (reply.outcome !== 'done' && response.statusCode >= 400)
+        this.rejection = { server, reason: reply.reason }
+      return reply
     } catch (error) {
       if (!signal.aborted && this.rejection?.server === server) this.rejection = null
       return classifyRequestError(error as Error, server, signal)

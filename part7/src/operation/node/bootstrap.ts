@@ -162,7 +162,7 @@ export class Bootstrap implements ClusterIdentity {
   }
 
   /**
-   * @param said the servers in `--cluster`, if that was given.
+   * @param explicit the servers in `--cluster`, if that was given.
    * @throws NotDone or StartError, after it has stopped Raft and called `onRejected`.
    */
   async run(own: Member, explicit: readonly Member[]): Promise<void> {

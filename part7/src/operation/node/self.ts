@@ -7,11 +7,10 @@ import type { ConsensusModule } from '../../raft.ts'
 import type { StoredIdentity } from '../cluster/identity.ts'
 import { formatMember, fromRaftMember, hostOf, type Member } from '../cluster/members.ts'
 import type { MembershipView } from '../cluster/membership.ts'
-import type { ServerTls } from '../cluster/tls.ts'
 import { type Embedding, settingName } from '../embedding.ts'
 import { UsageError } from '../errors.ts'
-import { Bootstrap } from './bootstrap.ts'
-import { fetchOnce, realNetwork } from './peer-checks.ts'
+import type { Bootstrap } from './bootstrap.ts'
+import { fetchOnce } from './peer-checks.ts'
 
 /** How often a server without a leader checks whether it has been removed. */
 const REMOVAL_CHECK_INTERVAL_MS = 3_000
@@ -22,7 +21,7 @@ const EMBEDDED_ADDRESS_ADVICE =
 
 export interface LocalMemberOptions {
   readonly id: number
-  /** The address from `--address`. The fallbacks are `said`, the log, then `listed`. */
+  /** The address from `--address`. The fallbacks are `explicit`, the log, then `listed`. */
   readonly own?: Member
   /** Its address in the default cluster, if it has one. */
   readonly listed?: Member
@@ -59,24 +58,13 @@ export class LocalMember {
     options: LocalMemberOptions,
     consensus: ConsensusModule,
     identity: StoredIdentity,
-    tls: ServerTls | null,
-    bootstrap = new Bootstrap(
-      { ...options, members: [] },
-      identity,
-      () => consensus,
-      realNetwork(tls),
-    ),
+    bootstrap: Bootstrap,
   ) {
     this.options = options
     this.consensus = consensus
     this.identity = identity
     this.bootstrap = bootstrap
     this.own = this.resolveAddress()
-  }
-
-  /** The cluster whose messages this server accepts, or null for any. */
-  get cluster(): string | null {
-    return this.identity.cluster ?? this.bootstrap.awaited
   }
 
   /** The other members, according to this server's log. */

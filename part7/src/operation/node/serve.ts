@@ -232,7 +232,7 @@ export class KeyValueServer {
     consensus().configurations.suggestId(
       withMachine(randomBytes(8).toString('hex'), machine),
     )
-    this.localMember = new LocalMember(options, consensus(), identity, tls, bootstrap)
+    this.localMember = new LocalMember(options, consensus(), identity, bootstrap)
     bootstrap.prepare()
     this.http = this.buildHttpServer()
   }
