@@ -3,9 +3,8 @@
  * a cross-origin redirect a browser sends `Origin: null`. The leader has to reject that
  * origin, because any site can produce it with a sandboxed frame.
  */
-import { request as httpRequest, type IncomingMessage } from 'node:http'
-import { request as httpsRequest } from 'node:https'
 import type { SecureContextOptions } from 'node:tls'
+import { Client } from 'undici'
 import { MAX_VALUE_BYTES } from '../../kv.ts'
 import {
   type Headers,
@@ -54,55 +53,36 @@ function recordBody(incoming: Incoming): readonly Buffer[] {
   return chunks
 }
 
-function forward(
+async function forward(
   leaderUrl: URL,
   incoming: Incoming,
   outgoing: Outgoing,
   body: Buffer,
   { ca, cert, key }: Credentials = {},
 ): Promise<Reply> {
-  const isTls = leaderUrl.protocol === 'https:'
-  const { path, query } = parseTarget(incoming)
-  const headers = pickHeaders(incoming, (name) => REQUEST_HEADERS.test(name))
-  const request = (isTls ? httpsRequest : httpRequest)(leaderUrl, {
-    method: incoming.method,
-    path: `${path}${query && `?${query}`}`,
-    headers: { ...headers, 'content-length': body.length },
-    // A new connection tells us whether the request can have reached the leader.
-    agent: false,
-    timeout: TIMEOUT_MS,
-    ca,
-    cert,
-    key,
-  })
+  // A new connection tells us whether the request can have reached the leader.
+  const client = new Client(leaderUrl.origin, { connect: { ca, cert, key } })
   let hasConnected = false
-  request.once('socket', (socket) => {
-    socket.once(isTls ? 'secureConnect' : 'connect', () => {
-      hasConnected = true
+  client.once('connect', () => (hasConnected = true))
+  outgoing.once('close', () => client.destroy())
+  const { path, query } = parseTarget(incoming)
+  try {
+    const response = await client.request({
+      method: incoming.method ?? 'GET',
+      path: `${path}${query && `?${query}`}`,
+      headers: pickHeaders(incoming, (name) => REQUEST_HEADERS.test(name)),
+      body,
+      headersTimeout: TIMEOUT_MS,
+      bodyTimeout: TIMEOUT_MS,
     })
-  })
-  request.once('timeout', () => request.destroy(new Error('timed out')))
-  outgoing.once('close', () => request.destroy())
-  return new Promise((resolve) => {
-    request.once('response', (response) => resolve(relayResponse(response)))
-    request.on('error', ({ message }) => {
-      const error = `no response from the leader: ${message}`
-      resolve(
-        hasConnected ? jsonReply(504, { error, outcome: 'unknown' }) : notDone(error),
-      )
-    })
-    request.end(body)
-  })
-}
-
-function relayResponse(response: IncomingMessage): Reply {
-  const { statusCode: status = 502 } = response
-  if (status === 307) {
-    response.resume()
-    return notDone('the leader has changed; try again')
+    const { statusCode: status } = response
+    if (status === 307) return notDone('the leader has changed; try again')
+    const headers = pickHeaders(response, (name) => !HOP_BY_HOP_PATTERN.test(name))
+    return { status, headers, body: response.body }
+  } catch (cause) {
+    const error = `no response from the leader: ${(cause as Error).message}`
+    return hasConnected ? jsonReply(504, { error, outcome: 'unknown' }) : notDone(error)
   }
-  const headers = pickHeaders(response, (name) => !HOP_BY_HOP_PATTERN.test(name))
-  return { status, headers, body: response }
 }
 
 function notDone(error: string): Reply {
@@ -110,7 +90,7 @@ function notDone(error: string): Reply {
 }
 
 function pickHeaders(
-  { headers }: Incoming,
+  { headers }: Pick<Incoming, 'headers'>,
   isWanted: (name: string) => boolean,
 ): Headers {
   const names = Object.keys(headers).filter(isWanted)
