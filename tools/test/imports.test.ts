@@ -8,6 +8,7 @@ import {
   checkToolImports,
   type ImportReport,
 } from '../src/checks/imports.ts'
+import { specifierFor } from '../src/parts/imports.ts'
 
 type FileContents = Readonly<Record<string, string>>
 
@@ -38,16 +39,14 @@ function toolProblems(files: FileContents): Promise<string[]> {
 }
 
 /** Checks a part that has these files in `src`. */
-function partProblems(files: FileContents, settings = {}): Promise<string[]> {
+function partProblems(files: FileContents): Promise<string[]> {
   const sources = Object.entries(files).map(([file, text]) => [
     `part4/src/${file}`,
     text,
   ])
-  const allFiles = {
-    'part4/package.json': JSON.stringify(settings),
-    ...Object.fromEntries(sources),
-  }
-  return problemsIn(allFiles, (root) => checkPartImports(root, ['part4']))
+  return problemsIn(Object.fromEntries(sources), (root) =>
+    checkPartImports(root, ['part4']),
+  )
 }
 
 test('an allowed import passes', async () => {
@@ -118,17 +117,30 @@ test('a part imports only four specifiers from the tools', async () => {
   ])
 })
 
-test('only listed files may import from src/operation', async () => {
-  const files = {
-    'main.ts': "await import('./operation/serve.ts')\n",
-    'raft.ts': "import type { A } from './operation/serve.ts'\nexport type B = A\n",
-    'operation/serve.ts': 'export type A = string\n',
-  }
-  const rule =
-    'src/operation may be imported only from inside it, or by files listed under "mayUseOperation" in package.json'
-  const mainProblem = `part4/src/main.ts → part4/src/operation/serve.ts: ${rule}`
-  const raftProblem = `part4/src/raft.ts → part4/src/operation/serve.ts: ${rule}`
-  expect(await partProblems(files)).toEqual([mainProblem, raftProblem])
-  const settings = { mayUseOperation: ['src/main.ts'] }
-  expect(await partProblems(files, settings)).toEqual([raftProblem])
+test('a folder is imported only from above it', async () => {
+  const allowed: [string, string][] = [
+    ['server.ts', 'rpc/a.ts'],
+    ['snapshots.ts', 'storage/a.ts'],
+    ['kv/b.ts', 'kv/a.ts'],
+    ['operation/node/a.ts', 'storage/a.ts'],
+    ['operation/main.ts', 'operation/cli/a.ts'],
+    ['operation/cli/a.ts', 'operation/cluster/a.ts'],
+    ['operation/http/a.ts', 'operation/errors.ts'],
+  ]
+  const forbidden: [string, string][] = [
+    ['kv/c.ts', 'storage/a.ts'],
+    ['operation/http/b.ts', 'operation/node/a.ts'],
+    ['operation/print.ts', 'operation/cluster/a.ts'],
+    ['raft.ts', 'rpc/a.ts'],
+    ['service.ts', 'operation/errors.ts'],
+    ['storage.ts', 'kv/a.ts'],
+  ]
+  const imports = [...allowed, ...forbidden]
+  const files = Object.fromEntries([
+    ...imports.map(([, to]) => [to, '']),
+    ...imports.map(([from, to]) => [from, `import '${specifierFor(from, to)}'\n`]),
+  ])
+  expect((await partProblems(files)).map((each) => each.split(':')[0])).toEqual(
+    forbidden.map(([from, to]) => `part4/src/${from} → part4/src/${to}`),
+  )
 })
