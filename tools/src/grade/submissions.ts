@@ -9,7 +9,7 @@ import { listEntries, type Student, type Upload, unopenedArchives } from './stud
 /** What the students were given. */
 export interface Assignment {
   readonly part: string
-  /** The files in the exercise's `src`. */
+  /** The base names of the files in the exercise's `src` that its tests run. */
   readonly files: readonly string[]
   /** Those of them that have stubs. */
   readonly askedFor: readonly string[]
