@@ -3,13 +3,14 @@
  * playground links and drafts still use the old ones. An entry's names must be distinctive,
  * because they are replaced as whole words. For ordinary words, see renamed-words.ts.
  *
- * `.name` renames only properties, and `Class.name` only that class's private method.
+ * `.name` renames only properties in `src`, and `Class.name` only a private method.
  */
 export type IdentifierMap = ReadonlyMap<string, string>
 
 export const RENAMED_IDENTIFIERS: IdentifierMap = new Map(
   Object.entries({
     '.answers': 'responseCache',
+    '.cut': 'compactTo',
     '.print': 'opFingerprint',
     'KeyValueService.answer': 'respondTo',
     ACKNOWLEDGE_FROM: 'ACK_THRESHOLD_BYTES',
