@@ -24,7 +24,7 @@ test.each(['part4', 'part5', 'part7'])(
   async (name) => {
     const part = await loadPart(await compilePart(name))
     const hedgeDelay = /(?<=const HEDGE_AFTER_MS = ).*/
-    const unhedgedPart = await loadEditedPart(name, 'hedger.ts', hedgeDelay, '1e6')
+    const unhedgedPart = await loadEditedPart(name, 'kv/hedger.ts', hedgeDelay, '1e6')
     for (const freezes of ['leader', 'followers'] as const) {
       const schedule = { ...NO_FAULTS, freezes }
       expect((await runSchedule(part, schedule)).violation).toBeNull()
