@@ -71,5 +71,6 @@ test('an edit applies after an ordinary word was renamed, and keeps its comment'
 })
 
 test('a word is not renamed in a part that never had it', () => {
-  expect(rebase('a()|b()', 'a()|let asked = 0|b()', 'a()|b()')).toContain('let asked')
+  const edited = "a()|let asked = FACTOR|say('Sending')|b()"
+  expect(rebase('a()|b()', edited, 'a()|b()')).toBe(edited)
 })
