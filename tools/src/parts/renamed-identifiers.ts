@@ -1,7 +1,8 @@
 /**
  * Identifiers in the parts' sources that changed after a release. Old exercise folders,
- * playground links and drafts still use the old ones. An entry's names must be distinctive,
- * because they are replaced as whole words. For ordinary words, see renamed-words.ts.
+ * playground links and drafts still use the old ones. An entry's names must be
+ * distinctive, because they are replaced as whole words. For ordinary words, see
+ * renamed-words.ts.
  *
  * `.name` renames only properties in `src`, and `Class.name` only a private method.
  */
@@ -169,10 +170,14 @@ export function pendingRenames(code: string, todaysCode: string): IdentifierMap 
   const [words, current] = [wordsIn(code), wordsIn(todaysCode)]
   return new Map(
     [...RENAMED_IDENTIFIERS].filter(
-      ([from, to]) =>
-        words.has(from.replace(/.*\./, '')) && !words.has(to) && current.has(to),
+      ([from, to]) => words.has(bareName(from)) && !words.has(to) && current.has(to),
     ),
   )
+}
+
+/** An old name from the table, without its class or dot. */
+export function bareName(from: string): string {
+  return from.replace(/.*\./, '')
 }
 
 export function replaceIdentifiers(code: string, renames: IdentifierMap): string {

@@ -51,7 +51,7 @@ export function mergeFolder(input: UpgradeInput): UpgradedFolder {
   const { own, today, assigned } = input
   const report: UpgradeReport = { merged: [], outdated: [], lost: [], renamed: [] }
   const paths = newPaths(input, report)
-  const versions = versionsByPath(input, paths)
+  const versions = versionsByPath(input, paths, report)
   followMovedDeclarations(versions, today)
   const oldPaths = new Map([...paths].map(([from, to]) => [to, from]))
   const record = own.get(GIVEN_CODE) ?? ''
@@ -98,13 +98,11 @@ function newPaths(
 function versionsByPath(
   { own, origins, today }: UpgradeInput,
   paths: ReadonlyMap<string, string>,
+  report: UpgradeReport,
 ): Map<string, Versions<string>> {
   const originals = new Set([...origins.values()].map(({ original }) => original))
-  const identifiers = identifierRenames(
-    own,
-    [...originals].map(({ solved }) => solved),
-    today.solved,
-  )
+  const identifiers = identifierRenames(own, [...originals], today.solved)
+  report.renamed.push(...identifiers.own)
   const oldPaths = new Map([
     ...paths,
     ...[...origins].map(
@@ -116,7 +114,11 @@ function versionsByPath(
     const { original, file = from } = origins.get(from) ?? {}
     const [text = '', oldGiven = ''] = [own.get(from), original?.given.get(file)]
     const oldSolved = original?.solved.get(file) ?? oldGiven
-    const renames = new Map([...identifiers, ...wordRenames(text, oldSolved)])
+    const renames = new Map([
+      ...identifiers.ours,
+      ...identifiers.own,
+      ...wordRenames(text, oldSolved),
+    ])
     // An untouched file is replaced whole.
     const update = (code: string, path: string): string =>
       isScript(to) && text !== oldGiven

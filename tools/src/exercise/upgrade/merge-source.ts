@@ -17,6 +17,7 @@ import { importedNames, importsOf, withOwnImports } from '../imports.ts'
 import { rename, withPrivateNames, withPublicMembers } from '../rename.ts'
 import { withOwnComments } from './comments.ts'
 import { mergeLines, normalize } from './merge-lines.ts'
+import { OWN_SUFFIX } from './translate.ts'
 
 /** The learner's version, and ours from then and now, with stubs and solved. */
 export interface Versions<T> {
@@ -47,9 +48,6 @@ export interface MergedSource {
 }
 
 type Members = Versions<Declaration | undefined>
-
-/** For a name of the learner's that we now use too. */
-const OWN_SUFFIX = 'Own'
 
 export function mergeSource(texts: Versions<string>, rules: SourceRules): MergedSource {
   const { file } = rules
