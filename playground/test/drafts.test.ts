@@ -93,7 +93,8 @@ test('an old draft gets today’s names for our files’ code, and keeps its own
   const code = (transfer: string, tick: string) => `import {
   ${transfer},
 } from './handover.ts'
-const FACTOR = this.inUse()
+const FACTOR = this.ports.inUse()
+class Ports { inUse() {} onHeartbeatTick() {} }
 this.changes.${tick}()
 this.trace('note', 'Sending')`
   const old = code('Handover', 'goOn')

@@ -97,8 +97,8 @@ function compile(text: string, file: string): string {
 }
 
 /**
- * Resolves a specifier such as `../src/raft.ts` relative to `file`. A stored draft or link
- * may import a file that has moved since, which its base name still finds.
+ * Resolves a specifier such as `../src/raft.ts` relative to `file`. A stored draft or
+ * link may import a file that has moved since, which its base name still finds.
  */
 function resolveImport(specifier: string, file: string, sources: SourceFiles): string {
   const path = new URL(specifier, `file:///${file}`).pathname.slice(1)

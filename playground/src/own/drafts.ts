@@ -140,16 +140,19 @@ function parse(storage: Storage | null, key: string): Draft | null | undefined {
   }
 }
 
-/** An import, or a call like `this.snapshots.chunkFor(`. */
-const USE_OF_ANOTHER_FILE = /^import [^'"]*|(?<=\bthis\.\w+\??\.)\w+(?=\()/gm
+const IMPORT = /^import [^'"]*/gm
+/** As in `this.snapshots.chunkFor(`. */
+const CALL_ON_FIELD = /(?<=\bthis\.\w+\??\.)\w+(?=\()/g
+/** A method or a property. */
+const DEFINITION = /(?<![.\w])\w+(?= ?[(:=])/g
 
-/** A draft is all of raft.ts, so only what it uses from our other files needs a new name. */
+/** A draft is all of raft.ts, so only what it uses from other files needs a new name. */
 function withCurrentNames(text: string): string {
-  const used = wordsIn(text.match(USE_OF_ANOTHER_FILE)?.join(' ') ?? '')
-  const words = wordsIn(text)
-  const renames = [...RENAMED_IDENTIFIERS].filter(
-    ([from, to]) => used.has(from) && !words.has(to),
-  )
+  const matches = (pattern: RegExp): string[] => text.match(pattern) ?? []
+  const defined = new Set(matches(DEFINITION))
+  const called = matches(CALL_ON_FIELD).filter((name) => !defined.has(name))
+  const used = wordsIn([...matches(IMPORT), ...called].join(' '))
+  const renames = [...RENAMED_IDENTIFIERS].filter(([from]) => used.has(from))
   return replaceIdentifiers(text, new Map(renames))
 }
 
