@@ -21,7 +21,7 @@ const EMBEDDED_ADDRESS_ADVICE =
 
 export interface LocalMemberOptions {
   readonly id: number
-  /** The address from `--address`. The fallbacks are `explicit`, the log, then `listed`. */
+  /** From `--address`. The fallbacks are `explicit`, the log, then `listed`. */
   readonly own?: Member
   /** Its address in the default cluster, if it has one. */
   readonly listed?: Member

@@ -76,10 +76,8 @@ function collect(value: unknown, items: Items): void {
   if (typeof key === 'string') add(RANK.key, `key ${format(key)}`, value)
   else if (client !== undefined) {
     const { responseCache: _cache, ...session } = value as Fields
-    for (const [i, cached] of (Array.isArray(responseCache)
-      ? responseCache
-      : []
-    ).entries())
+    const responses = Array.isArray(responseCache) ? responseCache : []
+    for (const [i, cached] of responses.entries())
       if (cached) addResponse(client, Number(acknowledged) + 1 + i, cached.result)
     add(RANK.session, `session ${client}`, session)
   } else if (Array.isArray(answer)) addResponse(answer[0], answer[1], answer[2])
