@@ -39,7 +39,7 @@ const IS_WINDOWS = process.platform === 'win32'
 const ROOT = canonical(dirname(__dirname))
 
 /** Learners run these all the time, and a cached bundle starts much sooner than tsx. */
-const BUNDLED_COMMAND = /^tools\/src\/(exercise|explore|grade)\/cli\.ts$/
+const BUNDLED_COMMAND = /^tools\/src\/\w+\/(exercise|explore|grade)\/cli\.ts$/
 
 /**
  * The folders that other people's programs write to. They would print a stack trace.
@@ -141,7 +141,7 @@ function checkDeletion(file, args) {
   const message =
     `Node ${process.version} can't delete files whose paths aren't ASCII, as in\n` +
     `${path}\nInstall the latest Node from nodejs.org.`
-  const isBuild = file === undefined || file === 'tools/src/package/cli.ts'
+  const isBuild = file === undefined || file === 'tools/src/library/package/cli.ts'
   // The tests keep their files there, so correct code would fail.
   if (path === temp && !isBuild) fail(`error: ${message}`)
   console.error(`warning: ${message}`)

@@ -3,13 +3,13 @@ const { existsSync } = require('node:fs')
 
 /** These need signals, a Unix shell or Unix paths. The README lists them too. */
 const NEEDS_WSL = [
-  /^tools\/src\/(cluster|chaos|propagate)\//,
+  /^tools\/src\/\w+\/(cluster|chaos|propagate)\//,
   /^tools\/bench\//,
-  /^tools\/src\/viz\/screenshots\.ts/,
+  /^tools\/src\/repo\/screenshots\//,
   /^scripts\/(testing\/fuzz\.ts|docs\/cli-reference\.ts)/,
   /^scripts\/testing\/check\.ts($|.* consistency)/,
   // A student's own `fs` calls may work only on Unix.
-  /^tools\/src\/grade\/.* --class\b/,
+  /^tools\/src\/course\/grade\/.* --class\b/,
   // The slow tests. `npm test` sets a variable before `run`.
   /^node_modules\/vitest\/vitest\.mjs run/,
 ]

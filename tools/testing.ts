@@ -5,15 +5,15 @@
 import { fileURLToPath } from 'node:url'
 
 export { Link } from './bench/link.ts'
+export { checkLinearizability } from './src/inspect/histories/check.ts'
+export { readHistory } from './src/inspect/histories/read.ts'
+export { freeAddress, freePorts, waitUntilReleased } from './src/live/processes/ports.ts'
 export {
   type DirectoryStep,
   type OpenDirectory,
   runDirectoryScenario,
-} from './src/explore/directory-scenario.ts'
-export { checkLinearizability } from './src/histories/check.ts'
-export { readHistory } from './src/histories/read.ts'
-export { freeAddress, freePorts, waitUntilReleased } from './src/processes/ports.ts'
-export { runHere } from './test/run-here.ts'
+} from './src/sim/explore/directory-scenario.ts'
+export { runHere } from './test/support/run-here.ts'
 
 /** Runs a program from one bundle, which more than halves its startup time. */
 export const START_SCRIPT = fileURLToPath(new URL('bin/start.js', import.meta.url))

@@ -1,6 +1,7 @@
 /** Renders the chapters' code blocks: what Copy takes from each, and how output wraps. */
-import { escapeCode, highlightLines } from '../../tools/src/diff/highlight.ts'
-import { PROMPT, parseConsole } from '../../tools/src/markdown/console.ts'
+
+import { PROMPT, parseConsole } from '../../tools/src/base/markdown/console.ts'
+import { escapeCode, highlightLines } from '../../tools/src/course/diff/highlight.ts'
 import { keepWordsWhole } from './whole-words.ts'
 
 interface Line {

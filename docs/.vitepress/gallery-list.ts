@@ -2,7 +2,7 @@
 import type { MarkdownRenderer } from 'vitepress'
 import cases from '../../playground/src/explorer/cases.json' with { type: 'json' }
 import runs from '../../playground/src/sim/runs.json' with { type: 'json' }
-import { type GalleryBug, readGallery } from '../../tools/src/parts/gallery-bugs.ts'
+import { type GalleryBug, readGallery } from '../../tools/src/base/parts/gallery-bugs.ts'
 import { renderFence } from './fences.ts'
 import type { Token } from './images.ts'
 import { keepWordsWhole } from './whole-words.ts'

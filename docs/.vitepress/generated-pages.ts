@@ -4,9 +4,9 @@ import { existsSync, mkdirSync } from 'node:fs'
 import { dirname, extname, join } from 'node:path'
 import type { Plugin } from 'vitepress'
 import { ASSETS_PATH, listPages, type PageList } from '../../scripts/site/pages.ts'
-import { copyRecursively } from '../../tools/src/cli/files.ts'
-import { slashed } from '../../tools/src/cli/platform.ts'
-import { ROOT } from '../../tools/src/cli/root.ts'
+import { copyRecursively } from '../../tools/src/base/cli/files.ts'
+import { slashed } from '../../tools/src/base/cli/platform.ts'
+import { ROOT } from '../../tools/src/base/cli/root.ts'
 import { DOCS_DIR } from './source-pages.ts'
 
 export class GeneratedPages {

@@ -2,13 +2,14 @@
 import { appendFileSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Plugin } from 'vitepress'
-import { ROOT } from '../../tools/src/cli/root.ts'
+import { ROOT } from '../../tools/src/base/cli/root.ts'
 
 /** Vite's `build.license` writes this file. */
 export const LICENSES_FILE = 'licenses.txt'
 
 const FONT_LICENSES = {
-  'DejaVu Sans (the symbols in the timelines)': 'tools/src/viz/page/symbols-license.txt',
+  'DejaVu Sans (the symbols in the timelines)':
+    'tools/src/inspect/timeline/page/symbols-license.txt',
   'Inter (the font of the VitePress theme)': 'docs/.vitepress/inter-license.txt',
 }
 

@@ -1,5 +1,5 @@
 /** Renders a file with the diffs' highlighter, which is far faster than VitePress's own. */
-import { highlightLines } from '../../tools/src/diff/highlight.ts'
+import { highlightLines } from '../../tools/src/course/diff/highlight.ts'
 
 /**
  * The Markdown for a whole file, with line numbers and an anchor on each line. The HTML

@@ -2,8 +2,8 @@
 import { join } from 'node:path'
 import type { Plugin } from 'vitepress'
 import { editedFiles, undoAdvice } from '../../scripts/site/reader-edits.ts'
-import { slashed } from '../../tools/src/cli/platform.ts'
-import { ROOT } from '../../tools/src/cli/root.ts'
+import { slashed } from '../../tools/src/base/cli/platform.ts'
+import { ROOT } from '../../tools/src/base/cli/root.ts'
 import { renderSourcePage, sourcePageAt } from './source-pages.ts'
 
 export function liveSourcePages(): Plugin {

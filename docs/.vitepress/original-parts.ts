@@ -5,15 +5,15 @@
 import { join } from 'node:path'
 import type { Plugin } from 'vitepress'
 import { readIfExists } from '../../scripts/site/reader-edits.ts'
-import { relativePath } from '../../tools/src/cli/platform.ts'
-import { readText } from '../../tools/src/cli/read-text.ts'
-import { ROOT } from '../../tools/src/cli/root.ts'
-import type { Files } from '../../tools/src/parts/files.ts'
+import { relativePath } from '../../tools/src/base/cli/platform.ts'
+import { readText } from '../../tools/src/base/cli/read-text.ts'
+import { ROOT } from '../../tools/src/base/cli/root.ts'
+import type { Files } from '../../tools/src/base/parts/files.ts'
 import {
   currentFileList,
   FILE_LIST,
   readReleasedPart,
-} from '../../tools/src/parts/released-part.ts'
+} from '../../tools/src/base/parts/released-part.ts'
 
 const PART_MODULE = /^(part\d+\/[^?]+\.ts)(\?raw)?$/
 

@@ -8,9 +8,9 @@ import { globSync } from 'tinyglobby'
 import type { Plugin } from 'vitepress'
 import { explanationPage } from '../../scripts/site/notices.ts'
 import { listPages } from '../../scripts/site/pages.ts'
-import { onExit, removeIfPossible } from '../../tools/src/cli/cleanup.ts'
-import { ROOT } from '../../tools/src/cli/root.ts'
-import { listFolder } from '../../tools/src/parts/files.ts'
+import { onExit, removeIfPossible } from '../../tools/src/base/cli/cleanup.ts'
+import { ROOT } from '../../tools/src/base/cli/root.ts'
+import { listFolder } from '../../tools/src/base/parts/files.ts'
 
 const PAGE_URL_PATTERN =
   /\/((?:timelines|diffs)\/[\w-]+)\/([\w-]+\.(?:html|css))(?:\?|$)/

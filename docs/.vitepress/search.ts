@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import type { DefaultTheme, MarkdownRenderer } from 'vitepress'
-import { headingAnchor } from '../../tools/src/markdown/anchor.ts'
+import { headingAnchor } from '../../tools/src/base/markdown/anchor.ts'
 import { DOCS_DIR, searchSections } from './source-pages.ts'
 
 /** A glossary entry is a paragraph that starts with `**[Term](link).**`. */

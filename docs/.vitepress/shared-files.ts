@@ -1,9 +1,9 @@
 import { join } from 'node:path'
 import type { Plugin } from 'vitepress'
-import { slashed } from '../../tools/src/cli/platform.ts'
-import { ROOT } from '../../tools/src/cli/root.ts'
-import { isPartSource } from '../../tools/src/parts/find.ts'
-import { findGalleryBug } from '../../tools/src/parts/gallery-bugs.ts'
+import { slashed } from '../../tools/src/base/cli/platform.ts'
+import { ROOT } from '../../tools/src/base/cli/root.ts'
+import { isPartSource } from '../../tools/src/base/parts/find.ts'
+import { findGalleryBug } from '../../tools/src/base/parts/gallery-bugs.ts'
 
 const BUG_QUERY_PATTERN = /\?mistake=([a-z0-9-]+)$/
 

@@ -8,14 +8,14 @@ import { existsSync } from 'node:fs'
 import { globSync } from 'tinyglobby'
 import { isFileLoadingAllowed } from 'vite'
 import type { Plugin } from 'vitepress'
-import { slashed } from '../../tools/src/cli/platform.ts'
-import { ROOT } from '../../tools/src/cli/root.ts'
+import { slashed } from '../../tools/src/base/cli/platform.ts'
+import { ROOT } from '../../tools/src/base/cli/root.ts'
 
 /** The pages, the theme and its font, and the playground's workers. */
 const ENTRY_POINTS = [
   'docs/*.md',
   'docs/.vitepress/theme/index.ts',
-  'tools/src/viz/page/*.woff2',
+  'tools/src/inspect/timeline/page/*.woff2',
   'playground/src/**/*worker.ts',
 ]
 /** What the playground imports as text. Vite checks those IDs with their `?raw`. */

@@ -12,9 +12,9 @@ import {
 } from 'tools/parts/gallery-bugs'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import shortest from '../../tools/gallery/shortest.json' with { type: 'json' }
-import { ROOT } from '../../tools/src/cli/root.ts'
-import { loadPart } from '../../tools/src/explore/load.ts'
-import { markdownFiles } from '../../tools/src/markdown/files.ts'
+import { ROOT } from '../../tools/src/base/cli/root.ts'
+import { markdownFiles } from '../../tools/src/base/markdown/files.ts'
+import { loadPart } from '../../tools/src/sim/explore/load.ts'
 import cases from '../src/explorer/cases.json' with { type: 'json' }
 import { GALLERY, type GalleryBug } from '../src/sim/gallery.ts'
 import { fromHash, toHash } from '../src/sim/link.ts'

@@ -2,7 +2,7 @@
 import { seeded } from 'tools/harness'
 import { randomStreams } from 'tools/simulator/random'
 import { expect, test } from 'vitest'
-import { fc } from '../../tools/test/fuzz/fuzz.ts'
+import { fc } from '../../tools/test/support/fuzz.ts'
 import type { UntimedAction } from '../src/sim/action.ts'
 import { loadedPart, type Part } from '../src/sim/part.ts'
 import { serverLabels } from '../src/view/format.ts'

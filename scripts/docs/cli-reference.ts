@@ -2,13 +2,13 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Command } from 'commander'
-import { writeFilesAtomic } from '../../tools/src/cli/atomic-write.ts'
-import { createProgram } from '../../tools/src/cli/command.ts'
-import { runMain, UsageError } from '../../tools/src/cli/exit.ts'
-import { printError } from '../../tools/src/cli/print.ts'
-import { ROOT } from '../../tools/src/cli/root.ts'
-import { headingAnchor } from '../../tools/src/markdown/anchor.ts'
-import { runHere } from '../../tools/test/run-here.ts'
+import { writeFilesAtomic } from '../../tools/src/base/cli/atomic-write.ts'
+import { createProgram } from '../../tools/src/base/cli/command.ts'
+import { runMain, UsageError } from '../../tools/src/base/cli/exit.ts'
+import { printError } from '../../tools/src/base/cli/print.ts'
+import { ROOT } from '../../tools/src/base/cli/root.ts'
+import { headingAnchor } from '../../tools/src/base/markdown/anchor.ts'
+import { runHere } from '../../tools/test/support/run-here.ts'
 
 const PAGE_PATH = 'docs/cli.md'
 
@@ -51,7 +51,7 @@ async function renderPage(): Promise<string> {
     JSON.parse(readRepoFile('package.json')).scripts,
   )
   const tools: Tool[] = [
-    { name: './dotest.sh', file: 'tools/src/dotest/cli.ts' },
+    { name: './dotest.sh', file: 'tools/src/course/dotest/cli.ts' },
     { name: './raft.sh part7', file: 'part7/src/operation/main.ts' },
   ]
   const otherRows: string[] = []

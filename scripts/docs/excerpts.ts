@@ -19,21 +19,21 @@
 import { isUtf8 } from 'node:buffer'
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { dirname, join, posix, relative } from 'node:path'
-import { writeFilesAtomic } from '../../tools/src/cli/atomic-write.ts'
-import { createProgram } from '../../tools/src/cli/command.ts'
-import { runMain } from '../../tools/src/cli/exit.ts'
-import { printLine } from '../../tools/src/cli/print.ts'
-import { ROOT } from '../../tools/src/cli/root.ts'
-import { unbroken } from '../../tools/src/cli/wrap.ts'
-import { locateChange } from '../../tools/src/markdown/changes.ts'
-import { markdownFiles } from '../../tools/src/markdown/files.ts'
+import { writeFilesAtomic } from '../../tools/src/base/cli/atomic-write.ts'
+import { createProgram } from '../../tools/src/base/cli/command.ts'
+import { runMain } from '../../tools/src/base/cli/exit.ts'
+import { printLine } from '../../tools/src/base/cli/print.ts'
+import { ROOT } from '../../tools/src/base/cli/root.ts'
+import { unbroken } from '../../tools/src/base/cli/wrap.ts'
+import { locateChange } from '../../tools/src/base/markdown/changes.ts'
+import { markdownFiles } from '../../tools/src/base/markdown/files.ts'
 import {
   type CodeBlock,
   parseCodeBlocks,
   parseComments,
   UnclosedBlockError,
-} from '../../tools/src/markdown/read.ts'
-import { findDefinitions } from '../../tools/src/source/definitions.ts'
+} from '../../tools/src/base/markdown/read.ts'
+import { findDefinitions } from '../../tools/src/base/source/definitions.ts'
 import { fillGoPage, GO_PAGE } from './go-page.ts'
 import { fillReadingTimes, README } from './reading-times.ts'
 

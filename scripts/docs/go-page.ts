@@ -1,6 +1,10 @@
 /** Keeps docs/go.md in sync with the table of Go tests and with the parts' code. */
-import { GO_TESTS } from '../../tools/src/dotest/go-tests.ts'
-import { type Definition, findDefinitions } from '../../tools/src/source/definitions.ts'
+
+import {
+  type Definition,
+  findDefinitions,
+} from '../../tools/src/base/source/definitions.ts'
+import { GO_TESTS } from '../../tools/src/course/dotest/go-tests.ts'
 
 export const GO_PAGE = 'docs/go.md'
 

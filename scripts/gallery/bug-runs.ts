@@ -13,29 +13,29 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isDeepStrictEqual, parseArgs } from 'node:util'
 import { createServer } from 'vite'
-import { writeFilesAtomic } from '../../tools/src/cli/atomic-write.ts'
-import { runMain, UsageError } from '../../tools/src/cli/exit.ts'
-import { printError, printLine } from '../../tools/src/cli/print.ts'
-import { ROOT } from '../../tools/src/cli/root.ts'
-import { unbroken } from '../../tools/src/cli/wrap.ts'
-import type { FailingCase } from '../../tools/src/explore/case.ts'
-import { loadPart } from '../../tools/src/explore/load.ts'
-import { runSchedule } from '../../tools/src/explore/run.ts'
-import {
-  findShortestCase,
-  readShortestCases,
-  saveShortestCase,
-} from '../../tools/src/explore/shortest.ts'
-import { compilePart } from '../../tools/src/parts/compile.ts'
+import { writeFilesAtomic } from '../../tools/src/base/cli/atomic-write.ts'
+import { runMain, UsageError } from '../../tools/src/base/cli/exit.ts'
+import { printError, printLine } from '../../tools/src/base/cli/print.ts'
+import { ROOT } from '../../tools/src/base/cli/root.ts'
+import { unbroken } from '../../tools/src/base/cli/wrap.ts'
+import { compilePart } from '../../tools/src/base/parts/compile.ts'
 import {
   compileWithBug,
   findGalleryBug,
   type GalleryBug,
   readGallery,
-} from '../../tools/src/parts/gallery-bugs.ts'
-import { findRunOfBug } from '../../tools/src/puzzle/find.ts'
-import { readPuzzleSeeds } from '../../tools/src/puzzle/puzzles.ts'
-import type { Part } from '../../tools/src/simulator/part.ts'
+} from '../../tools/src/base/parts/gallery-bugs.ts'
+import { findRunOfBug } from '../../tools/src/course/puzzle/find.ts'
+import { readPuzzleSeeds } from '../../tools/src/course/puzzle/puzzles.ts'
+import type { FailingCase } from '../../tools/src/sim/explore/case.ts'
+import { loadPart } from '../../tools/src/sim/explore/load.ts'
+import { runSchedule } from '../../tools/src/sim/explore/run.ts'
+import {
+  findShortestCase,
+  readShortestCases,
+  saveShortestCase,
+} from '../../tools/src/sim/explore/shortest.ts'
+import type { Part } from '../../tools/src/sim/simulator/part.ts'
 
 const RUNS_FILE = join(ROOT, 'playground/src/sim/runs.json')
 const CASES_FILE = join(ROOT, 'playground/src/explorer/cases.json')

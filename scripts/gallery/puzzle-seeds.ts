@@ -7,20 +7,20 @@
  * A new bug gets the next puzzle number, and a deleted bug is dropped from the list.
  */
 import { createHash } from 'node:crypto'
-import { writeFilesAtomic } from '../../tools/src/cli/atomic-write.ts'
-import { loadPart } from '../../tools/src/explore/load.ts'
-import { runSchedule } from '../../tools/src/explore/run.ts'
+import { writeFilesAtomic } from '../../tools/src/base/cli/atomic-write.ts'
 import {
   compileWithBug,
   type GalleryBug,
   readGallery,
-} from '../../tools/src/parts/gallery-bugs.ts'
-import { findRunOfBug } from '../../tools/src/puzzle/find.ts'
+} from '../../tools/src/base/parts/gallery-bugs.ts'
+import { findRunOfBug } from '../../tools/src/course/puzzle/find.ts'
 import {
   type PuzzleSeedEntry,
   readPuzzleSeeds,
   SEEDS_FILE,
-} from '../../tools/src/puzzle/puzzles.ts'
+} from '../../tools/src/course/puzzle/puzzles.ts'
+import { loadPart } from '../../tools/src/sim/explore/load.ts'
+import { runSchedule } from '../../tools/src/sim/explore/run.ts'
 
 const { mistakes: bugs } = readGallery()
 const requestedNames = process.argv.slice(2)

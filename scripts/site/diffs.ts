@@ -1,11 +1,11 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { sourcePageFor } from '../../docs/.vitepress/source-pages.ts'
-import { ROOT } from '../../tools/src/cli/root.ts'
-import { compareParts } from '../../tools/src/diff/compare.ts'
-import { listSourceFiles } from '../../tools/src/diff/files.ts'
-import { renderDiffPage } from '../../tools/src/diff/page.ts'
-import { git } from '../../tools/src/parts/edited.ts'
+import { ROOT } from '../../tools/src/base/cli/root.ts'
+import { git } from '../../tools/src/base/parts/edited.ts'
+import { compareParts } from '../../tools/src/course/diff/compare.ts'
+import { listSourceFiles } from '../../tools/src/course/diff/files.ts'
+import { renderDiffPage } from '../../tools/src/course/diff/page.ts'
 import { chapterDiff, type PartDiff } from './pages.ts'
 
 const SITE_FONT =

@@ -5,19 +5,19 @@
  */
 import { existsSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { ROOT } from '../../tools/src/cli/root.ts'
-import { OUTSIDE_TESTS } from '../../tools/src/dotest/failure.ts'
-import { guardPlugin } from '../../tools/src/dotest/guard-plugin.ts'
-import { parseDotestOptions } from '../../tools/src/dotest/options.ts'
-import { selectTests } from '../../tools/src/dotest/select.ts'
+import { ROOT } from '../../tools/src/base/cli/root.ts'
+import { listFilesRecursively } from '../../tools/src/base/parts/files.ts'
+import { OUTSIDE_TESTS } from '../../tools/src/course/dotest/failure.ts'
+import { guardPlugin } from '../../tools/src/course/dotest/guard-plugin.ts'
+import { parseDotestOptions } from '../../tools/src/course/dotest/options.ts'
+import { selectTests } from '../../tools/src/course/dotest/select.ts'
 import {
   LoadError,
   PartTests,
   preparePart,
   type TestFailure,
-} from '../../tools/src/dotest/tests.ts'
-import { listFilesRecursively } from '../../tools/src/parts/files.ts'
-import type { ScratchRepo } from '../../tools/test/docs/scratch.ts'
+} from '../../tools/src/course/dotest/tests.ts'
+import type { ScratchRepo } from '../../tools/test/repo/docs/scratch.ts'
 import type { Example } from './examples.ts'
 
 /** In real time, a stalled machine can fail correct code, but not repeatedly. */
@@ -26,7 +26,7 @@ const REAL_TIME_ATTEMPTS = 3
 /** A command with a pattern and no options. */
 const PLAIN_COMMAND = /^\.\/dotest\.sh \w+ '[^']+'$/
 
-const GUARD_SETUP_FILE = join(ROOT, 'tools/src/dotest/setup.ts')
+const GUARD_SETUP_FILE = join(ROOT, 'tools/src/course/dotest/setup.ts')
 
 interface TestResults {
   readonly failures: readonly TestFailure[]

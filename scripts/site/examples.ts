@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto'
 import {
   type DocCommand,
   parseDocCommands,
-} from '../../tools/test/docs/command-blocks.ts'
+} from '../../tools/test/repo/docs/command-blocks.ts'
 
 export interface Example {
   /** The folder of its timeline on the site. Identical examples share one. */

@@ -1,5 +1,5 @@
 /** What the dev server tells a reader about a generated page, or in place of one. */
-import { escapeCode } from '../../tools/src/diff/highlight.ts'
+import { escapeCode } from '../../tools/src/course/diff/highlight.ts'
 
 const NOTICE_STYLE = `
 #edit-notice { margin: 0; padding: 8px 16px; background: #fdf0cf; color: #3d2c00; font-size: 14px; overflow-wrap: anywhere }

@@ -2,10 +2,10 @@
 import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { ROOT } from '../../tools/src/cli/root.ts'
-import { cacheFolder } from '../../tools/src/cli/writable.ts'
-import { listSourceFiles } from '../../tools/src/diff/files.ts'
-import { listFilesRecursively, listFolder } from '../../tools/src/parts/files.ts'
+import { ROOT } from '../../tools/src/base/cli/root.ts'
+import { cacheFolder } from '../../tools/src/base/cli/writable.ts'
+import { listFilesRecursively, listFolder } from '../../tools/src/base/parts/files.ts'
+import { listSourceFiles } from '../../tools/src/course/diff/files.ts'
 import { allExamples, type Example } from './examples.ts'
 
 interface PageLocation {

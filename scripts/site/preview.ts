@@ -5,12 +5,15 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { redirectTempDir } from '../../tools/src/cli/cleanup.ts'
-import { ROOT } from '../../tools/src/cli/root.ts'
-import { formatTestError, type TestError } from '../../tools/src/dotest/failure.ts'
-import { LoadError } from '../../tools/src/dotest/tests.ts'
-import { listFolder } from '../../tools/src/parts/files.ts'
-import { ScratchRepo } from '../../tools/test/docs/scratch.ts'
+import { redirectTempDir } from '../../tools/src/base/cli/cleanup.ts'
+import { ROOT } from '../../tools/src/base/cli/root.ts'
+import { listFolder } from '../../tools/src/base/parts/files.ts'
+import {
+  formatTestError,
+  type TestError,
+} from '../../tools/src/course/dotest/failure.ts'
+import { LoadError } from '../../tools/src/course/dotest/tests.ts'
+import { ScratchRepo } from '../../tools/test/repo/docs/scratch.ts'
 import { writeDiff } from './diffs.ts'
 import { ExampleRunner, NoTestError, useReadersEnvironment } from './example-runner.ts'
 import type { Example } from './examples.ts'

@@ -7,9 +7,9 @@ import { spawnSync } from 'node:child_process'
 const TS_PROJECTS = [
   '.',
   'jsconfig.json',
-  'tools/src/viz/page',
-  'tools/src/cluster/page',
-  'tools/test/viz/browser',
+  'tools/src/inspect/timeline/page',
+  'tools/src/live/cluster/page',
+  'tools/test/inspect/timeline/browser',
   'playground',
   'docs',
 ]
@@ -18,7 +18,7 @@ const CHECK_GROUPS: Record<string, readonly string[]> = {
   typecheck: TS_PROJECTS.map((project) => `tsc -p ${project}`),
   lint: ['biome check --error-on-warnings', 'knip'],
   consistency: [
-    'tsx tools/src/checks/cli.ts',
+    'tsx tools/src/repo/checks/cli.ts',
     'tsx scripts/testing/references.ts',
     'tsx scripts/gallery/bug-runs.ts --check',
     'tsx scripts/docs/excerpts.ts --check',

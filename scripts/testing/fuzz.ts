@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process'
 
 const FILES =
-  'test/fuzz $(grep -rl --include=*.test.ts fast-check part*/test playground/test tools/test)'
+  'repo/fuzz $(grep -rl --include=*.test.ts fast-check part*/test playground/test tools/test)'
 
 const { status } = spawnSync(`exec vitest run ${FILES}`, {
   shell: true,

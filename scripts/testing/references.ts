@@ -6,29 +6,29 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { excerptAtAnchor } from '../../playground/src/sim/excerpt.ts'
 import { anchorForRule } from '../../playground/src/sim/rules.ts'
-import { stalePatches } from '../../tools/src/checks/patches.ts'
+import { printError, printLine } from '../../tools/src/base/cli/print.ts'
+import { ROOT } from '../../tools/src/base/cli/root.ts'
+import { unbroken } from '../../tools/src/base/cli/wrap.ts'
+import { compilePart } from '../../tools/src/base/parts/compile.ts'
+import { listFilesRecursively } from '../../tools/src/base/parts/files.ts'
+import { listParts } from '../../tools/src/base/parts/find.ts'
+import { RULE_NAMES } from '../../tools/src/base/testlog/rules.ts'
+import { checkOutline } from '../../tools/src/course/diff/check-outline.ts'
+import { OUTLINES } from '../../tools/src/course/diff/outlines.ts'
+import { stalePatches } from '../../tools/src/repo/checks/patches.ts'
 import {
   definitionsWith,
   QUOTE_CALL,
   quotedFile,
   quotingTests,
   unquote,
-} from '../../tools/src/checks/quotes.ts'
-import { printError, printLine } from '../../tools/src/cli/print.ts'
-import { ROOT } from '../../tools/src/cli/root.ts'
-import { unbroken } from '../../tools/src/cli/wrap.ts'
-import { checkOutline } from '../../tools/src/diff/check-outline.ts'
-import { OUTLINES } from '../../tools/src/diff/outlines.ts'
-import { loadPart } from '../../tools/src/explore/load.ts'
-import * as copySafety from '../../tools/src/model-check/copy-safety.ts'
+} from '../../tools/src/repo/checks/quotes.ts'
 import {
   EQUIVALENTS_FILE,
   readEquivalents,
-} from '../../tools/src/mutants/equivalents.ts'
-import { compilePart } from '../../tools/src/parts/compile.ts'
-import { listFilesRecursively } from '../../tools/src/parts/files.ts'
-import { listParts } from '../../tools/src/parts/find.ts'
-import { RULE_NAMES } from '../../tools/src/testlog/rules.ts'
+} from '../../tools/src/repo/mutants/equivalents.ts'
+import { loadPart } from '../../tools/src/sim/explore/load.ts'
+import * as copySafety from '../../tools/src/sim/model-check/copy-safety.ts'
 
 const PROPAGATE = unbroken('run npm run propagate')
 
@@ -103,7 +103,7 @@ async function unreviewedClasses(): Promise<string[]> {
     const name = key === 'disk' ? "part3's MemoryStorage" : `${key}'s ConsensusModule`
     problems.push(
       `${name} has changed. ${CHECKLIST}\n    Then set ${key}: '${current}' in ` +
-        'tools/src/model-check/copy-safety.ts.',
+        'tools/src/sim/model-check/copy-safety.ts.',
     )
   }
   return problems

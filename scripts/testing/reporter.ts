@@ -6,8 +6,8 @@ import {
   type TestSpecification,
   type Vitest,
 } from 'vitest/node'
-import { isWindows, relativePath } from '../../tools/src/cli/platform.ts'
-import { hideSlowShutdownWarning } from '../../tools/src/dotest/pool-warning.ts'
+import { isWindows, relativePath } from '../../tools/src/base/cli/platform.ts'
+import { hideSlowShutdownWarning } from '../../tools/src/course/dotest/pool-warning.ts'
 import { isLesson, isQuickRun, TOOL_TESTS } from './sequencer.ts'
 
 /** What `--outputFile` saves about each file, for total.ts. */
@@ -124,7 +124,7 @@ function hideToolFrames(module: TestModule): void {
   for (const test of module.children.allTests('failed')) {
     for (const error of test.result().errors ?? [])
       error.stacks &&= error.stacks.filter(
-        ({ file }) => !/\/tools\/src\/(simulator|harness|diagnose)\//.test(file),
+        ({ file }) => !/\/tools\/src\/sim\/(simulator|harness|diagnose)\//.test(file),
       )
   }
 }

@@ -1,7 +1,7 @@
 import { BaseSequencer, type TestSpecification, type Vitest } from 'vitest/node'
 
 /** These take minutes each. Longest first. */
-const SLOWEST_FILES = ['site/site', 'docs/commands', 'exercise/grade']
+const SLOWEST_FILES = ['site/site', 'docs/commands', 'grade/grade']
 
 /** Many of these need a Unix shell, so on Windows they run only if they are named. */
 export const TOOL_TESTS = '{tools,playground}/**'

@@ -4,10 +4,10 @@ import { subscribe } from 'node:diagnostics_channel'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Command } from 'commander'
 import { ServerProcessError } from '../../part3/test/support/process-cluster.ts'
-import { onExit, redirectTempDir } from '../src/cli/cleanup.ts'
-import { integerOption } from '../src/cli/command.ts'
-import { printError, printVerbatim } from '../src/cli/print.ts'
-import { showProgress } from '../src/cli/progress.ts'
+import { onExit, redirectTempDir } from '../src/base/cli/cleanup.ts'
+import { integerOption } from '../src/base/cli/command.ts'
+import { printError, printVerbatim } from '../src/base/cli/print.ts'
+import { showProgress } from '../src/base/cli/progress.ts'
 
 /** A benchmark couldn't complete its measurement. */
 export class BenchError extends Error {}

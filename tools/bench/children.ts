@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
 import { Worker } from 'node:worker_threads'
 import { execaNode } from 'execa'
-import { NODE_OPTIONS } from '../src/processes/program.ts'
+import { NODE_OPTIONS } from '../src/live/processes/program.ts'
 import type { KvCluster } from './clusters.ts'
 import type { LoadConfig, LoadReport } from './load.ts'
 

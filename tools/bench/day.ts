@@ -5,8 +5,8 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { InvalidArgumentError } from 'commander'
-import { writeFileAtomic } from '../src/cli/atomic-write.ts'
-import { findServerProgram } from '../src/processes/program.ts'
+import { writeFileAtomic } from '../src/base/cli/atomic-write.ts'
+import { findServerProgram } from '../src/live/processes/program.ts'
 import { benchmark, type OnStep, parsePositiveInt } from './benchmark.ts'
 import { type BenchChild, startChild } from './children.ts'
 import { type KvCluster, scrapeMetrics, startPart } from './clusters.ts'

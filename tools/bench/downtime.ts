@@ -3,7 +3,7 @@
  * etcd with the same timeouts.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { findServerProgram } from '../src/processes/program.ts'
+import { findServerProgram } from '../src/live/processes/program.ts'
 import { benchmark, type OnStep, parsePositiveInt } from './benchmark.ts'
 import { type KvCluster, startPart } from './clusters.ts'
 import { etcdVersion, etcdVersionNote, startEtcd } from './etcd.ts'

@@ -1,7 +1,7 @@
 /** Generates histories by simulating clients of a correct store. */
-import { isRead } from '../src/histories/conventions.ts'
-import type { HistoryRow } from '../src/histories/rows.ts'
-import { pick, type Random } from '../src/simulator/random.ts'
+import { isRead } from '../src/inspect/histories/conventions.ts'
+import type { HistoryRow } from '../src/inspect/histories/rows.ts'
+import { pick, type Random } from '../src/sim/simulator/random.ts'
 
 export interface Workload {
   readonly operations: number

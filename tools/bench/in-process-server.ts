@@ -8,7 +8,7 @@ import { KeyValueService } from '../../part6/src/service.ts'
 import { toCommand } from '../../part6/src/sessions.ts'
 import { FileStorage, type SnapshotReader } from '../../part6/src/storage.ts'
 import { part } from '../../part6/test/lab.ts'
-import { silentLogger } from '../src/simulator/index.ts'
+import { silentLogger } from '../src/sim/simulator/index.ts'
 
 const VALUE_BYTES = 100
 /** Puts per event loop turn, for bulk loading. */

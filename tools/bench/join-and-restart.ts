@@ -5,8 +5,8 @@
 import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { freePorts } from '../src/processes/ports.ts'
-import { fetchStatus, fetchText } from '../src/processes/requests.ts'
+import { freePorts } from '../src/live/processes/ports.ts'
+import { fetchStatus, fetchText } from '../src/live/processes/requests.ts'
 import { eventually } from './benchmark.ts'
 import {
   COMMAND_LENGTH,

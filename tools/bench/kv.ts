@@ -2,8 +2,8 @@
  * Compares the parts' throughput and latency over HTTP, with three processes each and
  * real files. A real etcd runs the same workload over gRPC, as a baseline.
  */
-import { UsageError } from '../src/cli/exit.ts'
-import { findServerProgram } from '../src/processes/program.ts'
+import { UsageError } from '../src/base/cli/exit.ts'
+import { findServerProgram } from '../src/live/processes/program.ts'
 import {
   benchmark,
   numberListParser,

@@ -2,16 +2,16 @@
 import { writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { checkLinearizability, MODELS } from '../src/histories/check.ts'
-import { groupBy } from '../src/histories/collections.ts'
-import { type LoadedHistory, readHistory } from '../src/histories/read.ts'
-import type { HistoryRow } from '../src/histories/rows.ts'
+import { checkLinearizability, MODELS } from '../src/inspect/histories/check.ts'
+import { groupBy } from '../src/inspect/histories/collections.ts'
+import { type LoadedHistory, readHistory } from '../src/inspect/histories/read.ts'
+import type { HistoryRow } from '../src/inspect/histories/rows.ts'
 import {
   type LinearizationLimits,
   searchLinearization,
   type Verdict,
-} from '../src/histories/search.ts'
-import { randomStreams } from '../src/simulator/random.ts'
+} from '../src/inspect/histories/search.ts'
+import { randomStreams } from '../src/sim/simulator/random.ts'
 import { BenchError, benchmark, type OnStep, parsePositiveInt } from './benchmark.ts'
 import { simulateHistory, type Workload } from './histories.ts'
 import { formatMedianAndRange, formatTable, MACHINE_SUMMARY } from './report.ts'

@@ -1,9 +1,9 @@
 /** Measures the model checker's speed with and without memoization. */
 
-import { loadPart } from '../src/explore/load.ts'
-import { createModelCheckTask } from '../src/explore/model-check.ts'
-import { ModelChecker } from '../src/model-check/search.ts'
-import { compilePart } from '../src/parts/compile.ts'
+import { compilePart } from '../src/base/parts/compile.ts'
+import { loadPart } from '../src/sim/explore/load.ts'
+import { createModelCheckTask } from '../src/sim/explore/model-check.ts'
+import { ModelChecker } from '../src/sim/model-check/search.ts'
 import { benchmark, type OnStep } from './benchmark.ts'
 import { formatInteger, formatTable, MACHINE_SUMMARY } from './report.ts'
 

@@ -5,7 +5,7 @@
 import { spawnSync } from 'node:child_process'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { InvalidArgumentError } from 'commander'
-import { findServerProgram } from '../src/processes/program.ts'
+import { findServerProgram } from '../src/live/processes/program.ts'
 import { BenchError, benchmark, type OnStep, parsePositiveInt } from './benchmark.ts'
 import { type KvLoad, measureKvLoad, startChild } from './children.ts'
 import {

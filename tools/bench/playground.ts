@@ -4,11 +4,11 @@
  * unreliable.
  */
 import type { Browser, Page } from 'playwright-core'
-import { requireBrowser } from '../src/browser/find.ts'
-import { launchBrowser } from '../src/browser/launch.ts'
-import { createTempDir } from '../src/cli/cleanup.ts'
-import { printLine } from '../src/cli/print.ts'
-import { serveSite } from '../test/site/site.ts'
+import { createTempDir } from '../src/base/cli/cleanup.ts'
+import { printLine } from '../src/base/cli/print.ts'
+import { requireBrowser } from '../src/repo/browser/find.ts'
+import { launchBrowser } from '../src/repo/browser/launch.ts'
+import { serveSite } from '../test/repo/site/site.ts'
 import type { BenchmarkMain } from './benchmark.ts'
 import { quantile } from './statistics.ts'
 

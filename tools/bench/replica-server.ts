@@ -2,7 +2,7 @@
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { getEachMessage, sendMessage } from 'execa'
-import { type Replica, startReplica } from '../src/replica/index.ts'
+import { type Replica, startReplica } from '../src/library/replica/index.ts'
 
 /** Ends at whichever limit it has. */
 export interface Load {

@@ -1,7 +1,7 @@
 /** An embedded counter on three processes, with its callers in the leader's. */
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { freePorts } from '../src/processes/ports.ts'
+import { freePorts } from '../src/live/processes/ports.ts'
 import { benchmark, eventually, type OnStep, parsePositiveInt } from './benchmark.ts'
 import { type BenchChild, startChild } from './children.ts'
 import { openFloorGauge } from './latency-floor.ts'

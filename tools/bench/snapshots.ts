@@ -10,8 +10,8 @@ import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { Option } from 'commander'
 import type { SnapshotReader } from '../../part6/src/storage.ts'
-import { integerOption } from '../src/cli/command.ts'
-import { findServerProgram } from '../src/processes/program.ts'
+import { integerOption } from '../src/base/cli/command.ts'
+import { findServerProgram } from '../src/live/processes/program.ts'
 import {
   benchmark,
   numberListParser,

@@ -10,7 +10,7 @@ import {
   ProcessCluster,
   ServerProcess,
 } from '../../part3/test/support/process-cluster.ts'
-import { integerOption } from '../src/cli/command.ts'
+import { integerOption } from '../src/base/cli/command.ts'
 import { BenchError, benchmark, type OnStep, parsePositiveInt } from './benchmark.ts'
 import { withBusyCore } from './children.ts'
 import { type FloorGauge, type LatencyFloor, openFloorGauge } from './latency-floor.ts'

@@ -1,1 +1,1 @@
-export { partConfig } from '../src/dotest/part-config.ts'
+export { partConfig } from '../src/course/dotest/part-config.ts'

@@ -2,6 +2,6 @@
 import { tsImport } from 'tsx/esm/api'
 
 export const { partConfig } = await tsImport(
-  '../src/dotest/part-config.ts',
+  '../src/course/dotest/part-config.ts',
   import.meta.url,
 )

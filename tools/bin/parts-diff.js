@@ -2,4 +2,4 @@
 import { register } from 'tsx/esm/api'
 
 register()
-await import('../src/diff/cli.ts')
+await import('../src/course/diff/cli.ts')

@@ -3,12 +3,13 @@
  * The storage that all tabs share has each draft under a key of its own, so that no tab
  * overwrites another's.
  */
-import { tryStorage } from 'tools/browser/storage'
+
 import {
   RENAMED_IDENTIFIERS,
   replaceIdentifiers,
   wordsIn,
 } from 'tools/parts/renamed-identifiers'
+import { tryStorage } from 'tools/timeline/page/storage'
 import { z } from 'zod/mini'
 
 const draftSchema = z.object({

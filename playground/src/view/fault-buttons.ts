@@ -1,4 +1,4 @@
-import { button } from 'tools/viz/page/dom'
+import { button } from 'tools/timeline/page/dom'
 import type { UntimedAction } from '../sim/action.ts'
 import type { Run } from '../sim/simulation.ts'
 import { capitalize } from './format.ts'

@@ -1,4 +1,4 @@
-import { button, h } from 'tools/viz/page/dom'
+import { button, h } from 'tools/timeline/page/dom'
 import type { PlayEvent, Run } from '../sim/simulation.ts'
 import { describeEvent } from './format.ts'
 import { setText } from './svg.ts'

@@ -1,4 +1,4 @@
-import { button, h } from 'tools/viz/page/dom'
+import { button, h } from 'tools/timeline/page/dom'
 import type { Lecture } from '../sim/lecture.ts'
 import { SCENES } from '../sim/scenes.ts'
 import { setText } from './svg.ts'

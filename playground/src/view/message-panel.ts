@@ -1,6 +1,6 @@
 import { describeCommand } from 'tools/testlog/command'
 import { informativeArgs } from 'tools/testlog/rpc'
-import { button, h } from 'tools/viz/page/dom'
+import { button, h } from 'tools/timeline/page/dom'
 import type { UntimedAction } from '../sim/action.ts'
 import type { Run } from '../sim/simulation.ts'
 import { findInFlight, type MessageId, type MessageInFlight } from '../sim/traffic.ts'

@@ -1,7 +1,7 @@
 /** Draws the messages in flight, and the legend that explains their shapes. */
 import type { Rpc } from 'tools/testlog/event'
 import { rpcFamily } from 'tools/testlog/rpc'
-import { h } from 'tools/viz/page/dom'
+import { h } from 'tools/timeline/page/dom'
 import type { Part } from '../sim/part.ts'
 import { isClientRpc } from '../sim/significance.ts'
 import {

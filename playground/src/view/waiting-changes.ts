@@ -1,4 +1,4 @@
-import { h } from 'tools/viz/page/dom'
+import { h } from 'tools/timeline/page/dom'
 import type { Run } from '../sim/simulation.ts'
 import type { Outage, WaitingChange } from '../sim/waiting-changes.ts'
 import { setText } from './svg.ts'

@@ -1,6 +1,6 @@
 /** No link can crash the playground. */
 import { expect } from 'vitest'
-import { fc, fuzz } from '../../../tools/test/fuzz/fuzz.ts'
+import { fc, fuzz } from '../../../tools/test/support/fuzz.ts'
 import { fromHash, LinkError } from '../../src/sim/link.ts'
 import { decodeTrace, encodeTrace } from '../../src/sim/trace-codec.ts'
 

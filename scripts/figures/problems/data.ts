@@ -1,6 +1,6 @@
 /**
  * The givens of each problem in docs/problems.md. They are drawn in figures.ts, and
- * tools/test/docs/problems runs them through the parts' code to compute the answers.
+ * tools/test/repo/docs/problems runs them through the parts' code to compute the answers.
  */
 
 /** A log, as the term of each entry. */

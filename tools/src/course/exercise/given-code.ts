@@ -1,0 +1,82 @@
+/** Tells the code that we gave a student from their own, even after ours has changed. */
+import { existsSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { readText } from '../../base/cli/read-text.ts'
+import type { Files } from '../../base/parts/files.ts'
+import { STUB_PREFIX } from '../../sim/diagnose/stub.ts'
+import { isWritten } from './bodies.ts'
+import { type Declaration, leafDeclarations, parseDeclarations } from './declarations.ts'
+import { hasOwnCode } from './marks.ts'
+
+/** An exercise's record of that code, as fingerprints. */
+export const GIVEN_CODE = '.given-code'
+
+const STUB_THROW = new RegExp(
+  String.raw`throw new Error\(\s*(['"])${STUB_PREFIX}.*?\1,?\s*\)`,
+  'g',
+)
+
+/** @param fingerprints of our source only. Code that is recorded may be replaced later. */
+export function recordGivenCode(exercise: string, fingerprints: Iterable<string>): void {
+  writeFileSync(join(exercise, GIVEN_CODE), recordWith(exercise, fingerprints))
+}
+
+/** The text of an exercise's record, with these fingerprints added. */
+export function recordWith(exercise: string, fingerprints: Iterable<string>): string {
+  return printRecord([...readGivenCode(exercise), ...fingerprints])
+}
+
+export function readGivenCode(exercise: string): Set<string> {
+  const path = join(exercise, GIVEN_CODE)
+  return parseRecord(existsSync(path) ? readText(path) : '')
+}
+
+/** A record's text, with a part's sources added. */
+export function withFingerprintsOf(files: Files, record: string): string {
+  const sources = [...files].filter(([file]) => /^src\/.*\.ts$/.test(file))
+  const added = sources.flatMap(([file, text]) => fingerprintsOfFile(text, file))
+  return printRecord([...parseRecord(record), ...added])
+}
+
+export function parseRecord(text: string): Set<string> {
+  return new Set(text.match(/\w+/g))
+}
+
+/** New ones go at the end, because sorting them in would change every later line. */
+function printRecord(fingerprints: readonly string[]): string {
+  const all = [...new Set(fingerprints)].join(' ')
+  return `${all.replaceAll(/((?:\w+ ){7}\w+) /g, '$1\n')}\n`
+}
+
+export function fingerprintsOfFile(text: string, file: string): string[] {
+  return declarationsOf(text, file).map(({ fingerprint }) => fingerprint)
+}
+
+/**
+ * Finds our declarations in a student's file.
+ * @returns their fingerprints in `moved`, which is `text` with its imports rewritten.
+ */
+export function findGivenCode(
+  given: ReadonlySet<string>,
+  { file, text, moved }: Readonly<Record<'file' | 'text' | 'moved', string>>,
+): string[] {
+  const declarations = declarationsOf(text, file)
+  const fingerprintsIn = (version: string): string[] =>
+    version === text
+      ? declarations.map(({ fingerprint }) => fingerprint)
+      : fingerprintsOfFile(version, file)
+  // Our code may be below a mark that calls it the student's.
+  const unmarked = fingerprintsIn(text.replaceAll(STUB_THROW, ';'))
+  const isGiven = (declaration: Declaration): boolean => {
+    if (given.has(unmarked[declarations.indexOf(declaration)] ?? '')) return true
+    if (isWritten(declaration.text)) return false
+    return declaration.block?.members.every(isGiven) ?? !hasOwnCode(declaration.text)
+  }
+  const verdicts = declarations.map(isGiven)
+  return fingerprintsIn(moved).filter((_, i) => verdicts[i])
+}
+
+function declarationsOf(text: string, file: string): Declaration[] {
+  const block = parseDeclarations(text, file)
+  return [...block.members, ...leafDeclarations(block)]
+}

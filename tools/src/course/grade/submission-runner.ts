@@ -1,0 +1,142 @@
+import { type ChildProcess, fork } from 'node:child_process'
+import { existsSync, readFileSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { createTempDir, removeIfPossible } from '../../base/cli/cleanup.ts'
+import type { MutedCall } from '../../base/cli/mute-console.ts'
+import { setTempDir } from '../../base/cli/platform.ts'
+import { ROOT } from '../../base/cli/root.ts'
+import { readRunaway } from '../../sim/diagnose/runaway.ts'
+import {
+  CPU_LIMIT_S,
+  EXIT_CPU_LIMIT,
+  EXIT_HUNG,
+  MEMORY_LIMIT_MB,
+  type RunnerProgress,
+  type RunnerRequest,
+  type RunnerResponse,
+  type RunnerStopped,
+} from './protocol.ts'
+
+/** Enough for a stack trace. */
+const MAX_STDERR_CHARS = 4_000
+/** How Node exits on Windows when its heap is full, in place of SIGABRT. */
+const EXIT_ABORTED = 134
+
+/** Runs the student's code in a child process, so that it can be killed. */
+export class SubmissionRunner {
+  private readonly child: ChildProcess
+  /** Holds the tests' temporary files, and is removed on close. */
+  private readonly tempDir = createTempDir('raft-grade-')
+  /** A stuck thread can't send messages, so it records its progress in a file. */
+  private readonly startedTestsFile = join(this.tempDir, 'at')
+  private readonly failedTestsFile = join(this.tempDir, 'failed')
+  private readonly runawayFile = join(this.tempDir, 'runaway.json')
+  private readonly loggedFile = join(this.tempDir, 'logged')
+  private stderrTail = ''
+
+  readonly cpuLimitS: number
+
+  /** @param cpuLimitS the CPU time limit per test. */
+  constructor(cpuLimitS = CPU_LIMIT_S) {
+    this.cpuLimitS = cpuLimitS
+    const env = withoutTestSettings(process.env)
+    setTempDir(this.tempDir, env)
+    this.child = fork(join(ROOT, 'tools/bin/grader.js'), {
+      // Don't inherit our own flags: the child needs no loader.
+      execArgv: [`--max-old-space-size=${MEMORY_LIMIT_MB}`],
+      env: {
+        ...env,
+        RAFT_GRADE_AT: this.startedTestsFile,
+        RAFT_GRADE_FAILED: this.failedTestsFile,
+        RAFT_GRADE_LOGGED: this.loggedFile,
+        RAFT_GRADE_RUNAWAY: this.runawayFile,
+        RAFT_GRADE_SECONDS: `${cpuLimitS}`,
+      },
+      // Discard whatever the student's code prints.
+      stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+      serialization: 'advanced',
+    })
+    this.child.stderr?.on('data', (data: Buffer) => {
+      this.stderrTail = `${this.stderrTail}${data}`.slice(-MAX_STDERR_CHARS)
+    })
+  }
+
+  /**
+   * @returns the reply, or why the process exited.
+   * @throws if that is unknown. The error's `cause` says how far the tests got.
+   */
+  send(
+    request: RunnerRequest,
+    onProgress?: (schedules: number) => void,
+  ): Promise<RunnerResponse | RunnerStopped> {
+    rmSync(this.startedTestsFile, { force: true })
+    rmSync(this.failedTestsFile, { force: true })
+    return new Promise((resolve, reject) => {
+      const onMessage = (reply: RunnerResponse | RunnerProgress) => {
+        if (reply.kind === 'progress') return onProgress?.(reply.schedules)
+        this.child.off('message', onMessage)
+        this.child.off('exit', onExit)
+        resolve(reply)
+      }
+      const onExit = (code: number | null, signal: string | null) => {
+        this.child.off('message', onMessage)
+        // After a timeout, the report may be about a big loop that did finish.
+        const timedOut = code === EXIT_CPU_LIMIT || code === EXIT_HUNG
+        const runaway = timedOut ? null : readRunaway(this.runawayFile)
+        // Windows has no signals, but a process that kills itself leaves a report.
+        const wasKilled = signal !== null || code === EXIT_ABORTED || runaway !== null
+        const reason = describeExit(code, wasKilled, this.stderrTail, this.cpuLimitS)
+        const finished = readLines(this.startedTestsFile)
+        const test = finished.pop() ?? null
+        const failed = readLines(this.failedTestsFile)
+        const isRepeatable = code === EXIT_CPU_LIMIT || runaway !== null
+        const cause = { test, finished, failed, runaway, isRepeatable }
+        if (reason) resolve({ kind: 'stopped', reason, ...cause })
+        else reject(new Error(`the test process exited: ${this.stderrTail}`, { cause }))
+      }
+      this.child.on('message', onMessage)
+      this.child.once('exit', onExit)
+      if (this.child.connected) this.child.send(request)
+      else onExit(this.child.exitCode, this.child.signalCode)
+    })
+  }
+
+  /** The first calls to the muted console, from each of the process's threads. */
+  get mutedCalls(): MutedCall[] {
+    return readLines(this.loggedFile).map((line) => JSON.parse(line))
+  }
+
+  close(): void {
+    const remove = () => removeIfPossible(this.tempDir)
+    if (this.child.kill('SIGKILL')) this.child.once('exit', remove)
+    else remove()
+  }
+}
+
+/** A variable that is still exported from an experiment must not change a grade. */
+function withoutTestSettings(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+  return Object.fromEntries(
+    Object.entries(env).filter(([name]) => !name.startsWith('RAFT_')),
+  )
+}
+
+function readLines(file: string): string[] {
+  return existsSync(file) ? readFileSync(file, 'utf8').trimEnd().split('\n') : []
+}
+
+/** @returns null if only a bug in the grader can explain the exit. */
+function describeExit(
+  code: number | null,
+  wasKilled: boolean,
+  stderrTail: string,
+  cpuLimitS: number,
+): string | null {
+  if (code === EXIT_CPU_LIMIT) {
+    return `did not finish within ${cpuLimitS} s of CPU time`
+  }
+  if (code === EXIT_HUNG) return 'hangs waiting for something that never happens'
+  const isOutOfMemory = /Worker exited unexpectedly|out of memory/.test(stderrTail)
+  return isOutOfMemory || wasKilled
+    ? `uses more than ${MEMORY_LIMIT_MB} MB of memory`
+    : null
+}

@@ -1,0 +1,312 @@
+/** The child process that runs the student's code. It is killed if that code hangs. */
+
+import { appendFileSync, existsSync } from 'node:fs'
+import { dirname, join, normalize } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import type { VitestPluginContext } from 'vitest/node'
+import { idleDetector } from '../../base/cli/idle.ts'
+import { muteConsole } from '../../base/cli/mute-console.ts'
+import { relativePath, slashed } from '../../base/cli/platform.ts'
+import { readText } from '../../base/cli/read-text.ts'
+import { ROOT } from '../../base/cli/root.ts'
+import { workerCount } from '../../base/cli/workers.ts'
+import { compileSources } from '../../base/parts/compile.ts'
+import { sourceInCopy } from '../../base/parts/copy.ts'
+import { listFilesRecursively } from '../../base/parts/files.ts'
+import { instrument } from '../../sim/diagnose/instrument.ts'
+import { clearRunaway, readRunaway } from '../../sim/diagnose/runaway.ts'
+import { Explorer, TERMINATION_INVARIANT } from '../../sim/explore/explorer.ts'
+import { generateSchedule } from '../../sim/explore/generate.ts'
+import { loadPart } from '../../sim/explore/load.ts'
+import { runSchedule } from '../../sim/explore/run.ts'
+import { STABLE_SEEDS } from '../../sim/explore/schedule.ts'
+import { generatorOptionsFor } from '../../sim/explore/search.ts'
+import { shrink } from '../../sim/explore/shrink.ts'
+import { logCase } from '../../sim/explore/timeline.ts'
+import { isOutOfMemory } from '../dotest/failure.ts'
+import { LoadError, PartTests, standaloneConfig } from '../dotest/tests.ts'
+import type { FileOverride } from '../exercise/solution-patcher.ts'
+import { findEarlyViolation } from './early-violation.ts'
+import {
+  EXIT_CPU_LIMIT,
+  EXIT_HUNG,
+  type RunnerProgress,
+  type RunnerRequest,
+  type RunnerResponse,
+  type Submission,
+} from './protocol.ts'
+
+/** Limits per explorer seed: about a thousand times what one needs. */
+const RUN_LIMITS = { seconds: 20, megabytes: 512 }
+/** The budget for shrinking a schedule: about two seconds. */
+const MAX_SHRINK_EVENTS = 500_000
+/** A run with more events has a message storm, and is too long to shrink or read. */
+const LONG_RUN_EVENTS = 30_000
+/** In simulated seconds. Matches the explorer's default. */
+const DURATION_S = 5
+/** Code that is idle for this long is considered hung. */
+const HANG_TIMEOUT_MS = 10_000
+/** Less CPU time than this between checks is idle. Even a busy machine grants more. */
+const IDLE_CPU_MS = 4
+/** Once a test has failed, there is something to report, so don't wait for a slow one. */
+const CPU_LIMIT_AFTER_FAILURE_S = 3
+const WATCHDOG_INTERVAL_MS = 250
+
+muteConsole((call) =>
+  appendFileSync(process.env.RAFT_GRADE_LOGGED ?? '', `${JSON.stringify(call)}\n`),
+)
+
+let currentSubmission: Submission | null = null
+let partTests: PartTests | null = null
+/** Replacement contents for the student's files, by path. */
+let overrides: ReadonlyMap<string, string> = new Map()
+
+process.on('message', (request: RunnerRequest) => void handleRequest(request))
+
+/** Off for the explorer, which enforces its own limits. */
+let isWatchdogOn = false
+let mayStopEarly = false
+/** CPU usage as of the last progress, and as of the last check. */
+let cpuAtProgress = process.cpuUsage()
+let cpuAtLastCheck = cpuAtProgress
+let idleMs = 0
+const looksIdle = idleDetector(IDLE_CPU_MS)
+
+// Measure CPU time, so that a busy or suspended machine doesn't cause a timeout.
+const cpuLimitS = Number(process.env.RAFT_GRADE_SECONDS)
+setInterval(() => {
+  const isIdle = looksIdle(cpuMsSince(cpuAtLastCheck))
+  cpuAtLastCheck = process.cpuUsage()
+  idleMs = isWatchdogOn && isIdle ? idleMs + WATCHDOG_INTERVAL_MS : 0
+  const hasFailed = existsSync(process.env.RAFT_GRADE_FAILED ?? '')
+  const limitS = hasFailed && mayStopEarly ? CPU_LIMIT_AFTER_FAILURE_S : cpuLimitS
+  if (isWatchdogOn && cpuMsSince(cpuAtProgress) > limitS * 1000)
+    process.exit(EXIT_CPU_LIMIT)
+  if (idleMs >= HANG_TIMEOUT_MS) process.exit(EXIT_HUNG)
+}, WATCHDOG_INTERVAL_MS)
+
+function cpuMsSince(since: NodeJS.CpuUsage): number {
+  const { user, system } = process.cpuUsage(since)
+  return (user + system) / 1000
+}
+
+function noteProgress(): void {
+  cpuAtProgress = process.cpuUsage()
+  idleMs = 0
+}
+
+async function handleRequest(request: RunnerRequest): Promise<void> {
+  noteProgress()
+  isWatchdogOn = request.kind === 'load' || request.kind === 'tests'
+  mayStopEarly = request.kind === 'tests' && request.mayStopEarly === true
+  const reply = await replyTo(request)
+  isWatchdogOn = false
+  process.send?.(reply)
+}
+
+async function replyTo(request: RunnerRequest): Promise<RunnerResponse> {
+  switch (request.kind) {
+    case 'load':
+      currentSubmission = request.sources
+      return load(request.sources)
+    case 'tests':
+      return runTests(request)
+    case 'explore':
+      return explore(currentSubmission as Submission, request)
+    case 'replay':
+      return replay(currentSubmission as Submission, request)
+  }
+}
+
+async function load({
+  part,
+  folder,
+  files,
+  pickFrom = [],
+}: Submission): Promise<RunnerResponse> {
+  const config = {
+    ...standaloneConfig(join(ROOT, part), [...files, ...pickFrom]),
+    // The watchdog counts CPU time instead.
+    testTimeout: 0,
+    hookTimeout: 0,
+    setupFiles: [
+      join(import.meta.dirname, 'setup.ts'),
+      fileURLToPath(new URL('./record-failures.ts', import.meta.url)),
+    ],
+    disableConsoleIntercept: true,
+  }
+  partTests = await PartTests.openWithConfig(config, [
+    redirectSourcesPlugin(part, folder),
+  ])
+  // Vitest's listener exits, but a replay reports the student's rejection as a violation.
+  process.removeAllListeners('unhandledRejection')
+  try {
+    // Slow tests are stress tests. They count only if a stage lists them.
+    const names = await partTests.collect('slow')
+    const graded = partTests.namesIn(new RegExp(`/(${files.join('|')})$`))
+    return { kind: 'loaded', names: names.filter((name) => graded.includes(name)) }
+  } catch (error) {
+    await partTests.close()
+    if (!(error instanceof LoadError)) throw error
+    return { kind: 'unloadable', errors: error.errors }
+  }
+}
+
+/** Makes the part's tests import the student's files instead of the part's `src`. */
+function redirectSourcesPlugin(part: string, folder: string) {
+  const testDir = join(ROOT, part, 'test')
+  const sourcePaths = new Set(sourcesIn(folder))
+  return {
+    name: 'taking',
+    enforce: 'pre' as const,
+    resolveId(path: string, importer = '') {
+      const from = dirname(importer)
+      const source = sourceInCopy(join(ROOT, part), folder, { path, from })
+      return source && slashed(source)
+    },
+    load(id: string) {
+      const path = normalize(id)
+      return sourcePaths.has(path)
+        ? readInstrumented(folder, path, overrides.get(path))
+        : null
+    },
+    // Cache compiled files, except for tests and the student's files.
+    configureVitest({ experimental_defineCacheKeyGenerator }: VitestPluginContext) {
+      experimental_defineCacheKeyGenerator(({ id }) =>
+        [testDir, folder].some((dir) => id.startsWith(slashed(dir))) ? false : null,
+      )
+    },
+  }
+}
+
+function sourcesIn(folder: string): string[] {
+  return listFilesRecursively(join(folder, 'src'))
+    .filter((file) => file.endsWith('.ts'))
+    .map((file) => join(folder, 'src', file))
+}
+
+/** A student's file, or its replacement, with guards against infinite loops. */
+function readInstrumented(
+  folder: string,
+  path: string,
+  replacement: string | undefined,
+): string {
+  const file = relativePath(folder, path)
+  return instrument(replacement ?? readText(path), file)
+}
+
+/** Installs replacement file contents, and reloads the files that changed. */
+async function applyOverrides(replacements: readonly FileOverride[]): Promise<void> {
+  const before = overrides
+  overrides = new Map(replacements.map(({ path, text }) => [normalize(path), text]))
+  const paths = new Set([...before.keys(), ...overrides.keys()])
+  const changed = [...paths].filter((path) => before.get(path) !== overrides.get(path))
+  await partTests?.invalidate(changed)
+}
+
+async function runTests(request: Extract<RunnerRequest, { kind: 'tests' }>) {
+  const { names, seeds, seed, log } = request
+  await applyOverrides(request.texts)
+  // The tests read their settings from the environment when they are loaded.
+  Object.assign(process.env, {
+    RAFT_NETWORK: 'simulated',
+    RAFT_SEEDS: `${seeds ?? ''}`,
+    RAFT_SEED: `${seed ?? ''}`,
+    RAFT_LOG: log ?? '',
+  })
+  const passed: string[] = []
+  const excused: string[] = []
+  const failures = await (partTests as PartTests).run(names, {
+    onTestEnd(name, hasPassed, _durationMs, isExcused) {
+      noteProgress()
+      if (hasPassed) passed.push(name)
+      if (isExcused) excused.push(name)
+    },
+  })
+  const hasFilledMemory = failures.some(({ errors }) => errors.some(isOutOfMemory))
+  // If the loop is known, don't fill the memory again to search for the method.
+  if (hasFilledMemory && (readRunaway() || request.mustFinish))
+    process.kill(process.pid, 'SIGKILL')
+  return { kind: 'ran', passed, excused, failures } as const
+}
+
+function compile(
+  { part, folder }: Submission,
+  fileOverrides: readonly FileOverride[],
+): Promise<string> {
+  const replacements = sourcesIn(folder).map((path) => {
+    const replacement = fileOverrides.find((each) => each.path === path)
+    return { path, text: readInstrumented(folder, path, replacement?.text) }
+  })
+  return compileSources(part, folder, replacements)
+}
+
+async function explore(
+  submission: Submission,
+  {
+    seeds,
+    texts,
+    shouldShrink,
+    maxEvents = Infinity,
+    jobs = workerCount(),
+  }: Extract<RunnerRequest, { kind: 'explore' }>,
+): Promise<RunnerResponse> {
+  clearRunaway()
+  const code = await compile(submission, texts)
+  const part = await loadPart(code)
+  const generatorOptions = {
+    ...generatorOptionsFor(part, { duration: DURATION_S }),
+    ...STABLE_SEEDS,
+  }
+  const explorer = await Explorer.create(jobs, RUN_LIMITS)
+  const search = { code, generatorOptions, from: 1, seeds, keepGoing: false }
+  let reported = 0
+  const { found, ...tally } = await explorer.search({ ...search, maxEvents }, (done) => {
+    process.send?.({
+      kind: 'progress',
+      schedules: done.seeds - reported,
+    } satisfies RunnerProgress)
+    reported = done.seeds
+  })
+  let [failure] = found
+  // A run that never ends would hit the time limit again.
+  if (shouldShrink && failure && failure.violation.invariant !== TERMINATION_INVARIANT) {
+    const { events } = await explorer.search({ ...search, from: failure.seed, seeds: 1 })
+    if (events > LONG_RUN_EVENTS)
+      failure = (await findEarlyViolation(part, generatorOptions)) ?? failure
+  }
+  await explorer.close()
+  if (!failure) return { kind: 'explored', seeds: tally.seeds, found: null }
+  const { seed, hasInfiniteLoop, wasIdle = false } = failure
+  const invariant = hasInfiniteLoop ? TERMINATION_INVARIANT : failure.violation.invariant
+  const terminates = invariant !== TERMINATION_INVARIANT
+  const generated = {
+    schedule: generateSchedule(seed, generatorOptions, part),
+    violation: { ...failure.violation, invariant },
+  }
+  const { schedule, violation } =
+    shouldShrink && terminates
+      ? await shrink(part, generated.schedule, generated.violation, MAX_SHRINK_EVENTS)
+      : generated
+  const runaway = terminates ? null : readRunaway()
+  return {
+    kind: 'explored',
+    seeds: tally.seeds,
+    found: { seed, schedule, violation, terminates, runaway, wasIdle },
+  }
+}
+
+async function replay(
+  submission: Submission,
+  { failingCase, texts, log }: Extract<RunnerRequest, { kind: 'replay' }>,
+): Promise<RunnerResponse> {
+  const part = await loadPart(await compile(submission, texts))
+  const { violation } = log
+    ? await logCase(part, failingCase, log.file, log.command, log.title)
+    : await runSchedule(part, failingCase.schedule)
+  return { kind: 'replayed', violation }
+}
+
+// This module never finishes loading, so nothing that imports it can continue.
+await new Promise((resolve) => process.once('disconnect', resolve))
+process.exit()

@@ -1,7 +1,0 @@
-import type { InputLimits } from '../cli/input-limits.ts'
-
-/** Allows over a million operations, and fits in a 2 GB heap. */
-export const HISTORY_LIMITS: InputLimits = {
-  maxEvents: 2_500_000,
-  maxBytes: 500_000_000,
-}

@@ -1,0 +1,191 @@
+/** Connects the state check and the replay's safeguards to a server that has just started. */
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { guardClock } from '../../../../part7/src/operation/embedding.ts'
+import { realClock } from '../../../../part7/src/operation/http/transport.ts'
+import type {
+  KeyValueServer,
+  ServeOptions,
+} from '../../../../part7/src/operation/node/serve.ts'
+import { logFinalCheck } from './final-check.ts'
+import { LoggedChecks } from './logged-checks.ts'
+import { type CheckEntry, type StoreEvents, toCheckOperation } from './machine-store.ts'
+import { OutcomeRecord } from './outcome-record.ts'
+import { ReplayGuard } from './replay.ts'
+import { paceSnapshots } from './snapshot-pacing.ts'
+import { StateCheck } from './state-check.ts'
+import type { ReplicaTransport } from './transport.ts'
+import type { Trust } from './trust.ts'
+import type { Warnings } from './warnings.ts'
+
+const DEFAULT_MIN_ELECTION_TIMEOUT_MS = 150
+/** How long we may block the program, however patient its peers are. */
+const MAX_PAUSE_MS = 500
+const OUTCOMES_FILE = 'outcomes'
+/** Another server usually confirms a suspect state within this time. */
+const SUSPECT_GRACE_MS = 3_000
+/** A member that has been silent for this long is no candidate for leadership. */
+const MAX_SILENCE_MS = 1_000
+
+export interface LocalReplica {
+  readonly server: KeyValueServer
+  readonly transport: ReplicaTransport
+  readonly events: StoreEvents
+  readonly warnings: Warnings
+  readonly trust: Trust
+  /** Fires when the replica stops. */
+  readonly signal: AbortSignal
+  readonly state: () => object
+  readonly catchUp: (signal: AbortSignal) => Promise<void>
+  readonly onFatal: (error: Error) => void
+}
+
+export class Monitors {
+  private readonly local: LocalReplica
+  private readonly options: ServeOptions
+  private readonly lastReplayedIndex: number
+  private readonly checks: LoggedChecks
+  private readonly record: OutcomeRecord
+  private readonly replay: ReplayGuard
+  private readonly check: StateCheck
+
+  constructor(local: LocalReplica, options: ServeOptions) {
+    this.local = local
+    this.options = options
+    const { server, events, warnings, trust, state, onFatal } = local
+    const { id, logger, timing, folder } = options
+    const { consensus } = server
+    const [timeoutMs = DEFAULT_MIN_ELECTION_TIMEOUT_MS] = timing?.electionTimeout ?? []
+    const clock = guardClock(realClock, onFatal)
+    const { snapshotIndex, lastLogIndex } = consensus.report()
+    const checks = new LoggedChecks(consensus)
+    const file = join(folder, OUTCOMES_FILE)
+    const record = new OutcomeRecord({
+      file,
+      snapshotIndex,
+      lastLogIndex,
+      isLeader: () => consensus.role === 'Leader',
+      onError: onFatal,
+    })
+    const shared = {
+      ...{ id, clock, events, trust, logger, state, propose: this.propose },
+      memberIds: () => consensus.configurations.members.map((member) => member.id),
+    }
+    this.lastReplayedIndex = lastLogIndex
+    this.checks = checks
+    this.record = record
+    this.replay = new ReplayGuard({
+      ...{ ...shared, record, checks, lastReplayedIndex: lastLogIndex },
+      snapshotIndex: () => consensus.snapshots.last.index,
+    })
+    this.check = new StateCheck({
+      ...{ ...shared, warnings },
+      budgetMs: Math.min(timeoutMs / 3, MAX_PAUSE_MS),
+      handOver: (to) => this.handOver(to),
+    })
+    let snapshotTimer: unknown
+    const takeSnapshot = () => {
+      snapshotTimer = null
+      const isFree = !local.signal.aborted && !consensus.snapshots.isTaking
+      if (isFree && server.snapshots.mayStart()) consensus.takeSnapshot()
+    }
+    paceSnapshots({
+      events,
+      budgetMs: Math.min(timeoutMs / 2, MAX_PAUSE_MS),
+      trustedSize: () => this.check.trustedSize,
+      requestSnapshot: () => (snapshotTimer ??= clock.setTimeout(takeSnapshot, 0)),
+    })
+    events.once('read', () => this.onCaughtUp())
+    void local.catchUp(local.signal)
+  }
+
+  get isCaughtUp(): boolean {
+    return this.replay.isCaughtUp
+  }
+
+  whyNoSnapshots(): string | null {
+    const { server, trust } = this.local
+    const isUnchecked =
+      !this.replay.isCaughtUp && this.checks.last.index > server.consensus.lastApplied
+    return (
+      trust.whyNoSnapshots() ??
+      (isUnchecked ? 'this server is still replaying its log; try again soon' : null)
+    )
+  }
+
+  /**
+   * Results come from the leader, so one that can't give any passes the job on. Going by
+   * ID reaches a healthy server, even if the next one is wrong too.
+   */
+  passLeadershipOn(): void {
+    const { id } = this.options
+    const { configurations, reads } = this.local.server.consensus
+    const others = configurations.members
+      .map((member) => member.id)
+      .filter((each) => each !== id)
+      .filter((each) => realClock.now() - reads.lastContact(each) < MAX_SILENCE_MS)
+    const next = others.find((each) => each > id) ?? others[0]
+    // We may be inside one of Raft's handlers.
+    if (next !== undefined) setImmediate(() => this.handOver(next))
+  }
+
+  /** For a clean stop. */
+  async logFinalCheck(): Promise<void> {
+    const { server, trust, catchUp } = this.local
+    const { id } = this.options
+    const { check, checks, propose, lastReplayedIndex } = this
+    const { consensus } = server
+    const isIsolated = !this.replay.isCaughtUp && consensus.report().leaderId === null
+    if (isIsolated || !consensus.configurations.isMember(id)) return
+    await logFinalCheck({
+      ...{ id, trust, check, checks, propose, catchUp, lastReplayedIndex },
+      report: () => consensus.report(),
+      handOver: () => server.handOver(),
+    })
+  }
+
+  /** Call this right before the server stops, which applies no more entries. */
+  stop(): void {
+    this.local.events.removeAllListeners('read')
+    this.replay.stop()
+    this.check.stop()
+    this.record.close()
+  }
+
+  private readonly propose = (entry: CheckEntry): Promise<boolean> =>
+    this.local.transport.propose(toCheckOperation(entry))
+
+  private handOver(to: number): void {
+    const { consensus, membership } = this.local.server
+    if (consensus.report().isLeader) membership.transfer(to, () => {})
+  }
+
+  /** Until now, a later entry could have lifted a doubt, so none has been announced. */
+  private onCaughtUp(): void {
+    const { trust, warnings, events, signal } = this.local
+    const { logger } = this.options
+    const announce = (text: string | null) => text && warnings.warn('wrong state', text)
+    if (trust.isAccepted && trust.doubt)
+      logger.warn(
+        `accepting this state, as \`acceptState\` asks, although ${trust.doubt}`,
+      )
+    announce(trust.whyNoResults())
+    trust.on('wrong', () => {
+      warnings.clear('wrong state')
+      announce(trust.whyNoResults())
+      // This ends the watchers' loops.
+      events.emit('change')
+    })
+    trust.on('cleared', () => {
+      warnings.clear('wrong state')
+      logger.info("other servers have confirmed this server's state")
+    })
+    if (!trust.isTrusted)
+      sleep(SUSPECT_GRACE_MS, null, { signal }).then(
+        () => announce(trust.whyNoSnapshots()),
+        () => {},
+      )
+    this.replay.finish()
+    this.check.start()
+  }
+}

@@ -1,0 +1,91 @@
+/** Writes what must outlive a cluster's temporary directory. Other clusters may save too. */
+import { cpSync, mkdirSync } from 'node:fs'
+import { basename, dirname, join } from 'node:path'
+import { writeFileAtomic } from '../../base/cli/atomic-write.ts'
+import { checkLinearizability } from '../../inspect/histories/check.ts'
+import { type HistoryRow, historyFromRows } from '../../inspect/histories/rows.ts'
+import { HistoryPages } from '../../inspect/timeline/history-pages.ts'
+import { writeTimelines } from '../../inspect/timeline/index.ts'
+import type { RoundResult } from '../chaos/round.ts'
+import type { Cluster } from '../processes/cluster.ts'
+import type { RotatingLog } from '../processes/rotating-log.ts'
+import type { SavedRun } from './page-data.ts'
+
+/** Limits for checking the console's history. */
+const CHECK_TIMEOUT_MS = 20_000
+const MAX_STEPS = 4_000_000
+
+interface Run {
+  readonly cluster: Cluster
+  readonly log: RotatingLog
+  /** The console's operations. */
+  readonly rows: readonly HistoryRow[]
+}
+
+/** Saves the test log, timeline, history and history diagram in a new directory. */
+export async function saveRun(saveDir: string, run: Run): Promise<SavedRun> {
+  const outDir = createRunDir(saveDir)
+  const file = join(outDir, 'test-log.ndjson')
+  await writeFileAtomic(file, logSoFar(run))
+  const { pages } = await writeTimelines({ inputs: [file], outDir })
+  const timeline = basename(pages[0]?.file ?? '')
+  const history = await saveHistory(outDir, run.rows)
+  return { folder: basename(outDir), path: outDir, timeline, history }
+}
+
+/** Saves a chaos round's history. @returns the path of its diagram. */
+export async function saveRound(
+  saveDir: string,
+  name: string,
+  { rows, history, found }: RoundResult,
+): Promise<string> {
+  await writeFileAtomic(join(saveDir, `${name}.ndjson`), toNdjson(rows))
+  return new HistoryPages(saveDir).draw(name, { history, model: 'kv', found })
+}
+
+/** @returns the path of a copy of a server's output, or of the file if that fails. */
+export function saveOutput(saveDir: string, file: string): string {
+  if (dirname(file) === saveDir) return file
+  const copy = join(saveDir, `${basename(dirname(file))}-${basename(file)}`)
+  try {
+    cpSync(file, copy)
+    return copy
+  } catch {
+    return file
+  }
+}
+
+/** Takes the first name that no other run has, even one that is saving right now. */
+function createRunDir(parent: string): string {
+  mkdirSync(parent, { recursive: true })
+  for (let number = 1; ; number += 1) {
+    const folder = join(parent, `saved-${number}`)
+    // This returns nothing if the directory exists.
+    if (mkdirSync(folder, { recursive: true })) return folder
+  }
+}
+
+/** The copy gets an end of its own, since the cluster's log goes on. */
+async function* logSoFar({ cluster, log }: Run): AsyncGenerator<string, void> {
+  const decoder = new TextDecoder()
+  for await (const chunk of log.bytes()) yield decoder.decode(chunk, { stream: true })
+  const end = { event: 'test-end', msg: 'the run was saved', status: 'log' } as const
+  yield `${cluster.formatLine(end)}\n`
+}
+
+async function saveHistory(
+  outDir: string,
+  rows: readonly HistoryRow[],
+): Promise<string | null> {
+  if (rows.length === 0) return null
+  await writeFileAtomic(join(outDir, 'history.ndjson'), toNdjson(rows))
+  const history = historyFromRows(rows)
+  const limits = { deadline: performance.now() + CHECK_TIMEOUT_MS, maxSteps: MAX_STEPS }
+  const found = checkLinearizability(history, { model: 'kv', split: true, limits })
+  const checked = { history, model: 'kv', found } as const
+  return basename(await new HistoryPages(outDir).draw('console', checked))
+}
+
+function toNdjson(rows: readonly object[]): string[] {
+  return rows.map((row) => `${JSON.stringify(row)}\n`)
+}

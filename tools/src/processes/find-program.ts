@@ -1,9 +1,0 @@
-/** For scripts/raft.cjs: prints the part or exercise at a path, or why it can't run. */
-import { runMain } from '../cli/exit.ts'
-import { printVerbatim } from '../cli/print.ts'
-import { locateServerProgram } from './program.ts'
-
-process.exitCode = await runMain(async () => {
-  printVerbatim(locateServerProgram(process.argv[2]).part)
-  return 0
-})

@@ -1,0 +1,82 @@
+// @module-tag slow
+// @module-tag real-time
+/** Commands leave nothing behind, whether they finish or are interrupted. */
+import { once } from 'node:events'
+import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { execa } from 'execa'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { ROOT } from '../../../src/base/cli/root.ts'
+import { freePorts } from '../../../src/live/processes/ports.ts'
+
+const CLEANUP_MODULE = join(ROOT, 'tools/src/base/cli/cleanup.ts')
+const PROGRAM = `
+  import { onExit, redirectTempDir } from ${JSON.stringify(CLEANUP_MODULE)}
+  redirectTempDir('raft-ending-')
+  onExit(() => console.log('done'))
+  const forget = onExit(() => console.log('forgotten'))
+  forget()
+  console.error(process.env.TMPDIR)
+  if (process.argv[1] !== 'end') setInterval(() => {}, 1000)
+`
+
+function run(...args: string[]) {
+  const nodeArgs = ['--import', 'tsx', '--input-type=module', '-e', PROGRAM, ...args]
+  return execa(process.execPath, nodeArgs, { cwd: ROOT, reject: false })
+}
+
+const SLOW = { timeout: 120_000 }
+
+test.each([
+  ['SIGINT', 130],
+  ['SIGTERM', 143],
+  ['SIGHUP', 129],
+] as const)('%s runs the cleanup hooks', SLOW, async (signal, expected) => {
+  const child = run()
+  const [bytes] = await once(child.stderr, 'data')
+  const folder = String(bytes).trim()
+  expect(existsSync(folder)).toBe(true)
+  child.kill(signal)
+  expect(await child).toMatchObject({ exitCode: expected, stdout: 'done' })
+  expect(existsSync(folder)).toBe(false)
+})
+
+test('a normal exit runs the cleanup hooks', SLOW, async () => {
+  const { exitCode, stdout, stderr: folder } = await run('end')
+  expect(exitCode).toBe(0)
+  expect(stdout).toBe('done')
+  expect(folder).toContain('raft-ending-')
+  expect(existsSync(folder)).toBe(false)
+})
+
+test(
+  'dotest.sh removes the temporary files of test files that it only loads',
+  SLOW,
+  async () => {
+    const TMPDIR = mkdtempSync(join(tmpdir(), 'raft-ending-'))
+    onTestFinished(() => rmSync(TMPDIR, { recursive: true }))
+    const env = { TMPDIR, CI: 'true' }
+    await execa(join(ROOT, 'dotest.sh'), ['part3', 'counts itself only'], { env })
+    // tsx keeps its shared compile cache there.
+    expect(readdirSync(TMPDIR).filter((name) => !name.startsWith('tsx-'))).toEqual([])
+  },
+)
+
+test.each(['part4', 'part5', 'part6', 'part7'])(
+  'a %s server shuts down even if its stderr is closed',
+  SLOW,
+  async (part) => {
+    const folder = mkdtempSync(join(tmpdir(), 'raft-ending-'))
+    onTestFinished(() => rmSync(folder, { recursive: true }))
+    const [raftPort, httpPort] = await freePorts(2)
+    const identity = ['--id', '0', '--cluster', `0=127.0.0.1:${raftPort}/${httpPort}`]
+    const serve = ['serve', ...identity, '--data', folder]
+    const nodeArgs = ['tools/bin/start.js', `${part}/src/operation/main.ts`, ...serve]
+    const child = execa(process.execPath, nodeArgs, { cwd: ROOT, reject: false })
+    await vi.waitFor(() => fetch(`http://127.0.0.1:${httpPort}/status`), SLOW)
+    child.stderr.destroy()
+    child.kill('SIGTERM')
+    expect(await child).toMatchObject({ exitCode: 0 })
+  },
+)

@@ -1,5 +1,0 @@
-import { inject, test } from 'vitest'
-import type {} from './setup.ts'
-
-/** A test that needs a browser. It is skipped if setup.ts found none. */
-export const pageTest = test.skipIf(!inject('hasBrowser'))

@@ -1,0 +1,96 @@
+/** One learner's way from part 1 to part 7, with a type check at each step. */
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { transformSync } from 'esbuild'
+import { expect, test } from 'vitest'
+import { readText } from '../../../src/base/cli/read-text.ts'
+import { ROOT } from '../../../src/base/cli/root.ts'
+import { bodyTexts } from '../../../src/course/exercise/bodies.ts'
+import { listSourceFiles } from '../../../src/course/exercise/carry-folder.ts'
+import {
+  leafDeclarations,
+  parseDeclarations,
+  printBlock,
+} from '../../../src/course/exercise/declarations.ts'
+import { withOwnImports } from '../../../src/course/exercise/imports.ts'
+import { makeExercise } from '../../../src/course/exercise/make.ts'
+import { pendingUpdates } from '../../../src/course/exercise/pending-updates.ts'
+import {
+  helperOwners,
+  parseSymbol,
+  partsWithExercise,
+  readPlan,
+  updatesFor,
+} from '../../../src/course/exercise/plan.ts'
+import { patchBlock } from '../../../src/course/exercise/solution-patcher.ts'
+import { typeErrorsIn } from '../../../src/course/exercise/type-errors.ts'
+import { groupBy } from '../../../src/inspect/logs/shared/group-by.ts'
+import { newFolderPath, SLOW } from './copy.ts'
+
+const PARTS = partsWithExercise(ROOT)
+
+function* exercises() {
+  let from: string | undefined
+  for (const part of PARTS) {
+    const folder = newFolderPath(part)
+    const options = { root: ROOT, part, folder, stage: 1, force: false }
+    yield { part, folder, ...makeExercise({ ...options, ...(from && { from }) }) }
+    from = folder
+  }
+}
+
+test('untouched exercises type-check', { ...SLOW, tags: 'slow' }, () => {
+  for (const { part, folder } of exercises()) {
+    expect(typeErrorsIn(ROOT, folder), part).toEqual([])
+  }
+})
+
+test('solved exercises type-check after their updates, and each update says why', {
+  ...SLOW,
+  tags: 'slow',
+}, () => {
+  let updateCount = 0
+  for (const { part, folder, toWrite } of exercises()) {
+    const updates = pendingUpdates(folder)
+    for (const { file, name } of updates) {
+      const body = bodyTexts(readText(join(folder, file)), file).get(name)
+      const why = updatesFor(readPlan(ROOT, part), name)[0]?.why
+      expect(why, `${part} has no reason for ${name}`).toBeDefined()
+      expect(body?.replaceAll(/\n *\/\//g, ''), `${part} ${name}`).toContain(why)
+    }
+    const pending = updates.map(({ file, name }) => `${file}#${name}`)
+    const { plumbing = [], logWording = [] } = readPlan(ROOT, part)
+    const helpers = [...helperOwners(ROOT, part).keys()]
+    expect([...pending, ...helpers]).toEqual(expect.arrayContaining(plumbing))
+    expect(pending.filter((symbol) => logWording.includes(symbol))).toEqual([])
+    expect(toWrite).toEqual(readPlan(ROOT, part).stages.flatMap(({ write }) => write))
+    // Unlike our parser, the compiler rejects a name that is declared twice.
+    for (const file of listSourceFiles(folder))
+      transformSync(readText(join(folder, file)), { loader: 'ts' })
+    updateCount += updates.length
+    const methods = [...updates, ...toWrite.map(({ symbol }) => parseSymbol(symbol))]
+    for (const [file, some] of groupBy(methods, ({ file }) => file))
+      solve(
+        part,
+        folder,
+        file,
+        some.map(({ name }) => name),
+      )
+    expect(typeErrorsIn(ROOT, folder), part).toEqual([])
+  }
+  expect(updateCount).toBeGreaterThan(50)
+})
+
+/** Puts in our methods, each with a statement that makes it the learner's own. */
+function solve(part: string, folder: string, file: string, names: string[]): void {
+  const solution = readText(join(ROOT, part, file))
+  const ours = leafDeclarations(parseDeclarations(solution, file))
+  const block = patchBlock(
+    parseDeclarations(readText(join(folder, file)), file),
+    new Map(ours.map((leaf) => [leaf.name, leaf])),
+    ({ name }) => names.includes(name),
+    ({ text, bodyStart }) =>
+      `\n  ${text.slice(0, bodyStart ?? 0)}{\n    void 0;${text.slice((bodyStart ?? 0) + 1)}`,
+  )
+  writeFileSync(join(folder, file), withOwnImports(printBlock(block), solution, file))
+}

@@ -1,0 +1,65 @@
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join, relative } from 'node:path'
+import { afterAll, onTestFinished } from 'vitest'
+import { ROOT } from '../../../src/base/cli/root.ts'
+import { linkPackages } from '../../../src/base/parts/packages.ts'
+import { makeExercise } from '../../../src/course/exercise/make.ts'
+
+/** Grading runs a part's tests, which can be slow on a busy machine. */
+export const SLOW = { timeout: 600_000 }
+
+const tempRoot = mkdtempSync(join(tmpdir(), 'raft-exercise-'))
+afterAll(() => rmSync(tempRoot, { recursive: true, force: true }))
+
+let folderCount = 0
+
+/** A fresh path for an exercise. The folder doesn't exist yet. */
+export function newFolderPath(part: string): string {
+  folderCount += 1
+  return join(tempRoot, `${folderCount}`, part)
+}
+
+/** A copy of a part, standing in for a completed exercise. */
+export function copySolution(part: string): string {
+  const folder = newFolderPath(part)
+  for (const name of ['src', 'package.json', 'raft.proto']) {
+    cpSync(join(ROOT, part, name), join(folder, name), { recursive: true })
+  }
+  linkPackages(ROOT, folder)
+  return folder
+}
+
+export function replaceInFile(
+  folder: string,
+  file: string,
+  from: string,
+  to: string,
+): void {
+  const path = join(folder, file)
+  const text = readFileSync(path, 'utf8')
+  if (!text.includes(from)) throw new Error(`${path} does not contain ${from}`)
+  writeFileSync(path, text.replace(from, to))
+}
+
+/** The commands accept only exercises in the checkout. @param stage the first stub's. */
+export function createExercise(part: string, stage?: number): string {
+  mkdirSync(join(ROOT, 'exercises'), { recursive: true })
+  const parentDir = mkdtempSync(join(ROOT, 'exercises/test-'))
+  onTestFinished(() => {
+    for (const path of [parentDir, join(ROOT, 'timelines', relative(ROOT, parentDir))]) {
+      rmSync(path, { recursive: true, force: true })
+    }
+  })
+  const folder = join(parentDir, part)
+  makeExercise({ root: ROOT, part, folder, stage: stage ?? 1, force: false })
+  if (!stage) cpSync(join(ROOT, part, 'src'), join(folder, 'src'), { recursive: true })
+  return folder
+}

@@ -1,0 +1,77 @@
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { Readable } from 'node:stream'
+import { onTestFinished } from 'vitest'
+import {
+  type WriteOptions,
+  type WrittenTimelines,
+  writeTimelines,
+} from '../../../src/inspect/timeline/index.ts'
+import {
+  decodeTimeline,
+  inflateBase64,
+  type TimelineData,
+} from '../../../src/inspect/timeline/page/decode.ts'
+import { RawLines } from '../../../src/inspect/timeline/page/raw-lines.ts'
+import { Timeline } from '../../../src/inspect/timeline/page/timeline.ts'
+
+/** Builds a test log, filling in a default time and test name for each line. */
+export function logOf(...lines: object[]): string {
+  const full = lines.map((line, i) => ({ level: 30, time: i, test: 'a test', ...line }))
+  return `${full.map((line) => JSON.stringify(line)).join('\n')}\n`
+}
+
+export function newTempDir(): string {
+  const path = mkdtempSync(join(tmpdir(), 'viz test '))
+  onTestFinished(() => rmSync(path, { recursive: true, force: true }))
+  return path
+}
+
+export function directoryOf(files: Record<string, string | Buffer>): string {
+  const root = newTempDir()
+  for (const [name, content] of Object.entries(files)) {
+    mkdirSync(dirname(join(root, name)), { recursive: true })
+    writeFileSync(join(root, name), content)
+  }
+  return root
+}
+
+export function logInput(text: string | Buffer, name = 'The log') {
+  return { name, stream: Readable.from([Buffer.from(text)]) }
+}
+
+export function write(
+  text: string | Buffer,
+  options: Partial<WriteOptions> = {},
+): Promise<WrittenTimelines> {
+  return writeTimelines({ inputs: [logInput(text)], outDir: newTempDir(), ...options })
+}
+
+export interface DecodedPage {
+  readonly html: string
+  readonly data: TimelineData
+  readonly timeline: Timeline
+  readonly raw: RawLines
+}
+
+/** Decodes a written page the same way that its script does. */
+export async function readPage(file: string | URL): Promise<DecodedPage> {
+  const html = readFileSync(file, 'utf8')
+  const [first = '', ...chunks] = [...html.matchAll(/<!--(.*?)-->/g)].map(
+    ([, text]) => text,
+  )
+  const data = await decodeTimeline(inflateBase64(first))
+  const timeline = new Timeline(data)
+  const raw = new RawLines(timeline, (chunk) => chunks[chunk] ?? '')
+  return { html, data, timeline, raw }
+}
+
+/** Writes and decodes the page for a single-test log. */
+export async function pageOf(
+  text: string | Buffer,
+  options: Partial<WriteOptions> = {},
+): Promise<DecodedPage> {
+  const { pages } = await write(text, options)
+  return readPage(pages[0]?.file ?? '')
+}

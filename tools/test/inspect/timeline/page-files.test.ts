@@ -1,0 +1,115 @@
+import { chmodSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { runHere } from '../../support/run-here.ts'
+import { directoryOf, logOf, newTempDir, pageOf } from './logs.ts'
+
+const HISTORY = [
+  { type: 'invoke', process: 0, f: 'read' },
+  { type: 'ok', process: 0, f: 'read', value: 'never written' },
+]
+  .map((event) => `${JSON.stringify(event)}\n`)
+  .join('')
+const TWO_TESTS = logOf({ test: 'a' }, { test: 'b' })
+
+describe.each([
+  ['timeline', ['run'], TWO_TESTS, 3],
+  ['timeline', ['--compare', 'run', 'run'], logOf({}), 3],
+  ['linearizable', ['--open', 'run'], HISTORY, 1],
+])('%s %j', (command, args, text, pageCount) => {
+  function setUp() {
+    // With this set, --open starts no browser.
+    vi.stubEnv('CI', 'true')
+    onTestFinished(() => void vi.unstubAllEnvs())
+    const [input, outDir] = [join(directoryOf({ run: text }), 'run'), newTempDir()]
+    const paths = args.map((arg) => (arg === 'run' ? input : arg))
+    const run = async () => {
+      const main = `tools/src/inspect/${command}/cli.ts`
+      await runHere(main, '--out-dir', outDir, ...paths)
+      return readdirSync(outDir).map((name) => join(outDir, name))
+    }
+    return { input, run }
+  }
+
+  test("replaces its own pages, but not the user's", async () => {
+    const { run } = setUp()
+    const files = await run()
+    expect(files).toHaveLength(pageCount)
+    expect(await run()).toEqual(files)
+    for (const file of files) writeFileSync(file, '<title>Mine</title>')
+    expect(await run()).toHaveLength(2 * pageCount)
+    for (const file of files) expect(readFileSync(file, 'utf8')).toContain('Mine')
+  })
+
+  test('makes its pages no more readable than the input', async () => {
+    const { input, run } = setUp()
+    const modeOf = (file: string) => statSync(file).mode & 0o777
+    const usualMode = modeOf(input)
+    chmodSync(input, 0o644)
+    expect((await run()).map(modeOf)).toEqual(Array(pageCount).fill(usualMode))
+    chmodSync(input, 0o640)
+    expect((await run()).map(modeOf)).toEqual(Array(pageCount).fill(0o600))
+  })
+})
+
+describe("a server log's unrecognized lines", () => {
+  const SECRET = 'Error: cannot reach postgres://app:secret@db'
+  const event = (term: number) =>
+    JSON.stringify({ time: term, node: 'n1', role: 'follower', term })
+
+  async function pageWith(lines: readonly string[], allLines = false) {
+    const log = [event(1), ...lines, event(2)].join('\n')
+    const { timeline, raw } = await pageOf(log, { allLines })
+    const rows = Array.from({ length: timeline.rows }, (_, row) => raw.line(row))
+    const shown = (await Promise.all(rows)).slice(1, -1)
+    return { shown, leftOut: timeline.header.leftOut }
+  }
+
+  test('are in the page only on request', async () => {
+    const lines = [
+      SECRET,
+      '  password: secret',
+      '{"msg":"received a login","token":"secret"}',
+    ]
+    expect(await pageWith(lines)).toMatchObject({ shown: [], leftOut: 3 })
+    expect((await pageWith(lines, true)).shown).toEqual(lines)
+  })
+
+  test.each([
+    [
+      'panic: index out of range',
+      'goroutine 7 [running]:',
+      'main.(*Node).apply(0xc000, {0x1})',
+      '\t/src/node.go:12 +0x1d',
+      'created by main.start in goroutine 1',
+      '\t/src/main.go:5 +0x2',
+      'exit status 2',
+    ],
+    ['TypeError: x is undefined', '    at apply (/src/node.js:3:9)'],
+    ['java.io.IOException: full', '\tat a.Node.run(Node.java:9)', 'Caused by: disk'],
+    [
+      'Traceback (most recent call last):',
+      '  File "node.py", line 3, in apply',
+      '    log[i]',
+      'IndexError: out of range',
+    ],
+    ["thread 'main' panicked at src/node.rs:3:9:", 'no such entry'],
+    ['{"level":"panic","msg":"tocommit is out of range"}'],
+    ['--- FAIL: TestApply (0.01s)', '    node_test.go:12: wrong value', 'FAIL'],
+  ])('stay if they report a failure, as in %j', async (...lines) => {
+    expect(await pageWith([SECRET, ...lines])).toMatchObject({
+      shown: lines,
+      leftOut: 1,
+    })
+  })
+
+  test('are left out again after a stack trace', async () => {
+    const trace = ['panic: oops', '\t/src/node.go:12 +0x1d']
+    expect((await pageWith([...trace, SECRET, ' key: secret'])).shown).toEqual(trace)
+  })
+
+  test("stay in a test's output", async () => {
+    const lines = ['=== RUN   TestApply', 'anything']
+    expect((await pageWith(lines)).shown).toEqual(lines)
+  })
+})

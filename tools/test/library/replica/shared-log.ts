@@ -1,0 +1,120 @@
+/** Replicas' stores and monitors around one array as their log, in fake time. */
+import { EventEmitter } from 'node:events'
+import { join } from 'node:path'
+import { pino } from 'pino'
+import { onTestFinished, vi } from 'vitest'
+import type { Operation } from '../../../../part7/src/kv.ts'
+import { realClock } from '../../../../part7/src/operation/http/transport.ts'
+import { encode } from '../../../src/library/replica/encoding.ts'
+import { LoggedChecks } from '../../../src/library/replica/logged-checks.ts'
+import {
+  type CheckEntry,
+  MachineStore,
+  type StoreEvents,
+  toCheckOperation,
+  toOperation,
+} from '../../../src/library/replica/machine-store.ts'
+import { OutcomeRecord } from '../../../src/library/replica/outcome-record.ts'
+import { ReplayGuard } from '../../../src/library/replica/replay.ts'
+import { StateCheck } from '../../../src/library/replica/state-check.ts'
+import { Trust } from '../../../src/library/replica/trust.ts'
+import { Warnings } from '../../../src/library/replica/warnings.ts'
+import { tempDir } from './fixtures.ts'
+
+export type List = { items: unknown[] }
+export type Apply = (state: List, command: never) => unknown
+export const push = (state: List, item: unknown) => void state.items.push(item)
+
+const EMPTY = { index: 0, state: encode({ items: [] }, '') }
+
+export function createServer(id = 0, apply: Apply = push, state = EMPTY.state) {
+  const events: StoreEvents = new EventEmitter()
+  const machine = { name: 'list', initial: { items: [] }, apply }
+  const store = new MachineStore(machine as never, state, events)
+  const lines: string[] = []
+  const logger = pino({}, { write: (line) => lines.push(JSON.parse(line).msg) })
+  const { items } = store.state as List
+  return { id, events, store, items, lines, logger, warnings: new Warnings(id, logger) }
+}
+
+/** A cluster has at least three members. Those without an `apply` are down. */
+export async function createCluster(...applies: Apply[]) {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] })
+  onTestFinished(() => void vi.useRealTimers())
+  const directory = tempDir()
+  const log: Operation[] = []
+  const raft = { base: { index: 0, term: 0 }, log: [] as never[] }
+  const handovers: string[] = []
+  const unheard = new Set<number>()
+  const running = new Map<number, ReturnType<typeof boot>>()
+  const snapshots = new Map<number, typeof EMPTY>()
+  const fileOf = (id: number) => join(directory, `${id}`)
+  const commit = (operation: Operation) => {
+    const index = log.push(operation)
+    raft.log.push({ term: 1, command: JSON.stringify(operation) } as never)
+    for (const { store } of running.values()) store.apply(operation, index)
+  }
+  function boot(id: number, apply: Apply, { budgetMs = 50, accept = false }) {
+    const { index: snapshotIndex, state } = snapshots.get(id) ?? EMPTY
+    const server = createServer(id, apply, state)
+    const trust = new Trust(id, accept)
+    const record = new OutcomeRecord({
+      ...{ file: fileOf(id), snapshotIndex, lastLogIndex: log.length },
+      isLeader: () => id === 0,
+      onError: (error) => void Promise.reject(error),
+    })
+    const options = {
+      ...{ ...server, trust, record, budgetMs, lastReplayedIndex: log.length },
+      checks: new LoggedChecks(raft),
+      clock: { ...realClock, setTimeout, clearTimeout: clearTimeout as never },
+      state: () => server.store.state,
+      memberIds: () => [...new Set([0, 1, 2, ...applies.keys()])],
+      snapshotIndex: () => snapshots.get(id)?.index ?? 0,
+      propose: async (entry: CheckEntry) =>
+        !unheard.has(id) && !!setTimeout(() => commit(toCheckOperation(entry)), 1),
+      handOver: (to: number) => handovers.push(`${id} to ${to}`),
+    }
+    const [replay, check] = [new ReplayGuard(options), new StateCheck(options)]
+    for (let i = snapshotIndex; i < log.length; i += 1)
+      server.store.apply(log[i] as Operation, i + 1)
+    replay.finish()
+    check.start()
+    return { ...server, trust, record, replay, check }
+  }
+  const crash = (id: number) => {
+    const server = running.get(id)
+    running.delete(id)
+    server?.replay.stop()
+    server?.check.stop()
+    server?.record.close()
+  }
+  const start = (id: number, apply: Apply, options = {}) => {
+    crash(id)
+    running.set(id, boot(id, apply, options))
+  }
+  const at = (id: number) => running.get(id) as ReturnType<typeof boot>
+  const settle = (ms = 10_000) => vi.advanceTimersByTimeAsync(ms)
+  onTestFinished(() => [...running.keys()].forEach(crash))
+  for (const [id, apply] of applies.entries()) start(id, apply)
+  await settle()
+  return {
+    ...{ log, handovers, unheard, running, fileOf, commit, at, start, crash, settle },
+    /** By default, it then waits for a state check. */
+    submit(item: unknown, ms?: number) {
+      commit(toOperation(encode(item, '')))
+      return settle(ms)
+    },
+    snapshot(id: number) {
+      const { trust, store } = at(id)
+      if (trust.whyNoSnapshots()) return
+      store.pairs()
+      snapshots.set(id, { index: log.length, state: store.encodeState() })
+    },
+    /** For each running server, by ID. */
+    verdicts: () =>
+      [...running.keys()].sort().map((id) => {
+        const { trust } = at(id)
+        return trust.whyNoResults() ? 'wrong' : trust.whyNoSnapshots() ? 'held' : 'ok'
+      }),
+  }
+}

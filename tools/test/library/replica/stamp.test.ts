@@ -1,0 +1,71 @@
+import { expect, test } from 'vitest'
+import { encode } from '../../../src/library/replica/encoding.ts'
+import { MachineStore, toOperation } from '../../../src/library/replica/machine-store.ts'
+import { withStamp } from '../../../src/library/replica/stamp.ts'
+
+const STAMP = 'loyw3v5n.1x2y3z4w5v'
+
+test('what a stamp yields never changes, since logs depend on it', () => {
+  const read = () => [
+    Date.now(),
+    Date.parse(new Date().toISOString()),
+    Date.parse(Date()),
+    Math.random(),
+    Math.random(),
+  ]
+  expect(withStamp(STAMP, read)).toMatchInlineSnapshot(`
+    [
+      1700000000123,
+      1700000000123,
+      1700000000000,
+      0.015364530264592058,
+      0.6890979985964107,
+    ]
+  `)
+})
+
+test('every server and replay gets the same values, and every command new ones', () => {
+  const startedAt = Date.now()
+  const log = [1, 2].map(() => toOperation(encode(null, '')))
+  const apply = (state: object) => (state as unknown[]).push([Date.now(), Math.random()])
+  const [a, b] = [0, 1].map(() => {
+    const store = new MachineStore({ name: 'a', initial: [], apply }, encode([], ''))
+    for (const [i, operation] of log.entries()) store.apply(operation, i + 1)
+    return store.state as [[number, number], [number, number]]
+  })
+  expect(a).toEqual(b)
+  expect(a?.[0][0]).toBeGreaterThanOrEqual(startedAt)
+  expect(a?.[0][1]).not.toBe(a?.[1][1])
+})
+
+test('Dates work as usual, and the real sources return even after a throw', () => {
+  const sources = () => [Date, Date.now, Math.random, Date.prototype.constructor]
+  const [before, outside] = [sources(), new Date(5)]
+  let kept = Date.now
+  const work = () => {
+    class Deadline extends Date {}
+    kept = Date.now
+    expect([+new Date(5), +new Date(undefined as never), Date.UTC(1970)]).toEqual([
+      5,
+      NaN,
+      0,
+    ])
+    expect([outside instanceof Date, outside.constructor === Date]).toEqual([true, true])
+    expect([new Deadline() instanceof Deadline, +new Deadline()]).toEqual([true, kept()])
+    throw new Error('no')
+  }
+  expect(() => withStamp(STAMP, work)).toThrow(/^no$/)
+  expect(sources()).toEqual(before)
+  expect(kept()).toBeGreaterThan(1.71e12)
+  expect(withStamp('command', sources)).toEqual(before)
+})
+
+test('a loop that waits for the clock ends', () => {
+  const spin = () => {
+    const end = Date.now() + 3
+    let turns = 0
+    while (Date.now() < end && turns < 1e6) turns += 1
+    return turns
+  }
+  expect(withStamp(STAMP, spin)).toBe(29_999)
+})

@@ -1,0 +1,155 @@
+// @module-tag slow
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { expect, test } from 'vitest'
+import { specifierFor } from '../../../src/base/parts/imports.ts'
+import {
+  checkPartImports,
+  checkToolImports,
+  type ImportReport,
+} from '../../../src/repo/checks/imports.ts'
+
+type FileContents = Readonly<Record<string, string>>
+
+async function problemsIn(
+  files: FileContents,
+  check: (root: string) => Promise<ImportReport>,
+): Promise<string[]> {
+  const root = mkdtempSync(join(tmpdir(), 'imports-'))
+  try {
+    for (const [file, text] of Object.entries(files)) {
+      mkdirSync(dirname(join(root, file)), { recursive: true })
+      writeFileSync(join(root, file), text)
+    }
+    const { modules, problems } = await check(root)
+    const sources = Object.keys(files).filter((file) => file.endsWith('.ts'))
+    expect(modules).toBeGreaterThanOrEqual(sources.length)
+    return [...problems].sort()
+  } finally {
+    rmSync(root, { recursive: true })
+  }
+}
+
+function toolProblems(files: FileContents): Promise<string[]> {
+  return problemsIn(
+    { 'scripts/a.ts': '', 'playground/a.ts': '', ...files },
+    checkToolImports,
+  )
+}
+
+/** Checks a part that has these files in `src`. */
+function partProblems(files: FileContents): Promise<string[]> {
+  const sources = Object.entries(files).map(([file, text]) => [
+    `part4/src/${file}`,
+    text,
+  ])
+  return problemsIn(Object.fromEntries(sources), (root) =>
+    checkPartImports(root, ['part4']),
+  )
+}
+
+test('imports within an area and from a lower one pass', async () => {
+  const files = {
+    'tools/src/sim/explore/a.ts': "import '../simulator/b.ts'\n",
+    'tools/src/sim/simulator/b.ts': "import '../../base/testlog/c.ts'\n",
+    'tools/src/base/testlog/c.ts': '',
+  }
+  expect(await toolProblems(files)).toEqual([])
+})
+
+test('upward imports, cycles, unlisted areas and Node in pages are reported', async () => {
+  const files = {
+    'sim/simulator/a.ts':
+      "import type { B } from '../explore/b.ts'\nexport type A = B\n",
+    'sim/explore/b.ts':
+      "import type { A } from '../simulator/a.ts'\nexport type B = A\n",
+    'inspect/timeline/page/c.ts': "import '../../logs/shared/h.ts'\n",
+    'inspect/logs/read/d.ts': "import '../analyze/e.ts'\n",
+    'inspect/logs/analyze/e.ts': '',
+    'attic/f.ts': "import '../base/cli/g.ts'\n",
+    'base/cli/g.ts': "import '../../live/chaos/i.ts'\n",
+    'inspect/logs/shared/h.ts': "import { open } from 'node:fs/promises'\nopen()\n",
+    'live/chaos/i.ts': '',
+    'course/grade/j.ts': "import '../../live/chaos/i.ts'\n",
+  }
+  const sources = Object.entries(files).map(([path, text]) => [
+    `tools/src/${path}`,
+    text,
+  ])
+  const problems = await toolProblems(Object.fromEntries(sources))
+  expect(problems.map((problem) => problem.replaceAll('tools/src/', ''))).toEqual([
+    'attic/f.ts → base/cli/g.ts: code belongs in one of the areas: base, inspect, sim, course, live, library, repo',
+    'base/cli/g.ts → live/chaos/i.ts: base may import no other area',
+    'course/grade/j.ts → live/chaos/i.ts: course may import base, inspect, sim',
+    'inspect/logs/read/d.ts → inspect/logs/analyze/e.ts: inspect/logs/read must not import inspect/logs/analyze',
+    'inspect/logs/shared/h.ts → fs/promises: browser code must not import Node built-ins',
+    'inspect/timeline/page/c.ts → fs/promises: browser code must not import Node built-ins',
+    'sim/explore → sim/simulator → sim/explore: modules must not form a cycle',
+    'sim/explore/b.ts → sim/simulator/a.ts → sim/explore/b.ts: imports must not form a cycle',
+    'sim/simulator → sim/explore → sim/simulator: modules must not form a cycle',
+  ])
+})
+
+test('layered imports within a part pass', async () => {
+  const files = {
+    'messages.ts': 'export type Term = number\n',
+    'raft.ts': "export type * from './messages.ts'\n",
+    'operation/gate.ts':
+      "import type { Term } from '../raft.ts'\nexport type A = Term\n",
+    'operation/serve.ts': "import './gate.ts'\n",
+  }
+  expect(await partProblems(files)).toEqual([])
+})
+
+test('a type-only cycle and an import in messages.ts are reported', async () => {
+  const files = {
+    'messages.ts': "import type { Entry } from './log.ts'\nexport type A = Entry\n",
+    'log.ts': 'export type Entry = string\n',
+    'raft.ts': "import type { Disk } from './storage.ts'\nexport type B = Disk\n",
+    'storage.ts': "import type { B } from './raft.ts'\nexport type Disk = B\n",
+  }
+  expect(await partProblems(files)).toEqual([
+    'part4/src/messages.ts → part4/src/log.ts: messages.ts must import nothing',
+    'part4/src/raft.ts → part4/src/storage.ts → part4/src/raft.ts: imports within a part must not form a cycle',
+  ])
+})
+
+test('a part imports only four specifiers from the tools', async () => {
+  const files = {
+    'raft.ts': "import 'tools/simulator'\nimport 'tools/simulator/clock'\n",
+    'a.ts': "await import('../../tools/src/b.ts')\nexport const b = 'tools/bin/b.js'\n",
+  }
+  expect((await partProblems(files)).map((each) => each.split(':')[0])).toEqual([
+    'part4/src/a.ts → ../../tools/src/b.ts',
+    'part4/src/raft.ts → tools/simulator/clock',
+  ])
+})
+
+test('a folder is imported only from above it', async () => {
+  const allowed: [string, string][] = [
+    ['server.ts', 'rpc/a.ts'],
+    ['snapshots.ts', 'storage/a.ts'],
+    ['kv/b.ts', 'kv/a.ts'],
+    ['operation/node/a.ts', 'storage/a.ts'],
+    ['operation/main.ts', 'operation/cli/a.ts'],
+    ['operation/cli/a.ts', 'operation/cluster/a.ts'],
+    ['operation/http/a.ts', 'operation/errors.ts'],
+  ]
+  const forbidden: [string, string][] = [
+    ['kv/c.ts', 'storage/a.ts'],
+    ['operation/http/b.ts', 'operation/node/a.ts'],
+    ['operation/print.ts', 'operation/cluster/a.ts'],
+    ['raft.ts', 'rpc/a.ts'],
+    ['service.ts', 'operation/errors.ts'],
+    ['storage.ts', 'kv/a.ts'],
+  ]
+  const imports = [...allowed, ...forbidden]
+  const files = Object.fromEntries([
+    ...imports.map(([, to]) => [to, '']),
+    ...imports.map(([from, to]) => [from, `import '${specifierFor(from, to)}'\n`]),
+  ])
+  expect((await partProblems(files)).map((each) => each.split(':')[0])).toEqual(
+    forbidden.map(([from, to]) => `part4/src/${from} → part4/src/${to}`),
+  )
+})

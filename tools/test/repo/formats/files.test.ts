@@ -1,0 +1,74 @@
+/** Compatibility of saved files. The samples predate format versioning. */
+import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, expect, test } from 'vitest'
+import { FileStorage } from '../../../../part3/src/storage.ts'
+import { mergeShards, saveShard } from '../../../src/base/cli/shard.ts'
+import {
+  parseVersionedJson,
+  toVersionedJson,
+} from '../../../src/base/cli/versioned-json.ts'
+import { readCase, saveCase } from '../../../src/sim/explore/case.ts'
+import { runHere } from '../../support/run-here.ts'
+
+const SAMPLES_DIR = join(import.meta.dirname, 'files')
+const samplePath = (name: string) => join(SAMPLES_DIR, name)
+const folder = mkdtempSync(join(tmpdir(), 'raft-formats-'))
+afterAll(() => rmSync(folder, { recursive: true }))
+
+test('a saved case loads with or without a format version', async () => {
+  const savedCase = await readCase(samplePath('case.json'))
+  expect(savedCase).toMatchObject({
+    mistake: 'removed-server-campaigns',
+    foundWithSeed: 6,
+  })
+  const file = join(folder, 'case.json')
+  await saveCase(file, savedCase)
+  expect(readFileSync(file, 'utf8')).toMatch(/^{\n {2}"format": 1,\n/)
+  expect(await readCase(file)).toEqual(savedCase)
+})
+
+test('shards merge with or without a format version', async () => {
+  const { asked, found } = mergeShards(
+    'explore',
+    [1, 2].map((i) => samplePath(`share-${i}.json`)),
+  )
+  expect(asked).toMatchObject({ part: 'part1', seeds: 60 })
+  const out = join(folder, 'share.json')
+  await saveShard({ out }, { of: 'explore', asked, found: found[0] })
+  expect(readFileSync(out, 'utf8')).toMatch(/^{"format":1,/)
+  expect(mergeShards('explore', [out])).toEqual({ asked, found: [found[0]] })
+})
+
+test.each(['progress.json', 'servers.json'])('%s survives a round trip', (name) => {
+  const text = readFileSync(samplePath(name), 'utf8')
+  expect(parseVersionedJson(text, name)).toEqual(JSON.parse(text))
+  expect(parseVersionedJson(toVersionedJson(JSON.parse(text)), name)).toEqual(
+    JSON.parse(text),
+  )
+})
+
+test('a file in a newer format is rejected', async () => {
+  const file = join(folder, 'later.json')
+  writeFileSync(file, '{"format":2,"part":"part1"}')
+  const message = `${file} has format 2, but this release reads only format 1`
+  await expect(readCase(file)).rejects.toThrow(message)
+  expect(() => mergeShards('explore', [file])).toThrow(message)
+})
+
+test('a format 1 log from part 3 is converted, and the original is kept', async () => {
+  const file = join(folder, 'old.log')
+  copyFileSync(samplePath('part3-format-1.log'), file)
+  const convert = () => runHere('scripts/convert-log.ts', file)
+  expect(await convert()).toMatchObject({ exitCode: 0, stderr: '' })
+  const storage = new FileStorage(file)
+  const { currentTerm, votedFor, log } = storage.load()
+  storage.close()
+  expect({ currentTerm, votedFor }).toEqual({ currentTerm: 7, votedFor: 2 })
+  expect(log).toHaveLength(29)
+  expect(log[28]).toEqual({ term: 2, command: 'x=28 ü 日本' })
+  const original = readFileSync(`${file}.format-1`)
+  expect(original).toEqual(readFileSync(samplePath('part3-format-1.log')))
+  expect(await convert()).toMatchObject({ exitCode: 2 })
+})

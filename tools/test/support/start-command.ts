@@ -1,0 +1,31 @@
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { execa } from 'execa'
+import { onTestFinished } from 'vitest'
+import { ROOT } from '../../src/base/cli/root.ts'
+
+export const TIMEOUT_MS = 120_000
+export const SERVER_PARTS = ['part4', 'part5', 'part6', 'part7']
+
+export function tempDirectory(): string {
+  const directory = mkdtempSync(join(tmpdir(), 'raft-startup-'))
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }))
+  return directory
+}
+
+/** The command line of one of the tools that run real servers. */
+export function toolCommand(name: string, ...args: readonly string[]): string[] {
+  return [process.execPath, '--import', 'tsx', `tools/src/live/${name}/cli.ts`, ...args]
+}
+
+/** Runs a command in the repository until it exits. */
+export async function run(
+  [file = '', ...args]: readonly string[],
+  env: Record<string, string> = {},
+) {
+  const child = execa(file, args, { cwd: ROOT, env, reject: false })
+  onTestFinished(() => void child.kill())
+  const { exitCode, stdout, stderr } = await child
+  return { exitCode, stdout, stderr }
+}
