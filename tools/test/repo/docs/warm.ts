@@ -62,7 +62,7 @@ async function run({
   runCount += 1
   try {
     // A module only runs again if its URL is new.
-    await import(`../../../${program}?run=${runCount}`)
+    await import(`../../../../${program}?run=${runCount}`)
   } catch (error) {
     output += inspect(error)
     process.exitCode = 1
