@@ -1,4 +1,5 @@
-import { fstatSync } from 'node:fs'
+import { fstatSync, writeSync } from 'node:fs'
+import type { Options, Spinner } from 'yocto-spinner'
 import { onExit } from './cleanup.ts'
 
 export interface Progress {
@@ -17,9 +18,9 @@ interface ProgressState {
 const REDRAW_MS = 100
 const BAR_WIDTH = 30
 const MIN_BAR_WIDTH = 5
-/** A line that wrapped couldn't be erased, so leave room for the terminal to echo ^C. */
-const RIGHT_MARGIN = 3
-const ERASE_LINE = '\r\u001b[K'
+/** For the spinner, and for the terminal to echo ^C without wrapping the line. */
+const MARGINS = 5
+const SHOW_CURSOR = '\u001b[?25h'
 
 /**
  * Shows progress on a terminal's last line, from the first update until the task stops.
@@ -32,83 +33,62 @@ export async function showProgress(
   describe: (state: ProgressState) => string,
 ): Promise<Progress> {
   if (!hasTerminalToItself()) return { update: () => {}, stop: () => {} }
-  // Imported lazily, because most runs never show a bar.
-  const { Format } = (await import('cli-progress')).default
+  // Imported lazily, because most runs never show progress.
+  const { default: createSpinner } = await import('yocto-spinner')
   const startedAt = performance.now()
   let done = 0
-  const render = (width: number): string => {
+  let isStopped = false
+  let spinner: Spinner | undefined
+  const render = (): string => {
     const rate = (done * 1000) / (performance.now() - startedAt)
-    const secondsLeft = Math.ceil(((total ?? done) - done) / rate)
-    const timeLeft =
-      done > 0 ? Format.TimeFormat(secondsLeft, { autopaddingChar: '' }, 1) : '?'
+    const timeLeft = done > 0 ? formatSeconds(((total ?? done) - done) / rate) : '?'
     const text = describe({ done, rate: Math.round(rate), timeLeft })
-    const barsize = Math.min(BAR_WIDTH, width - text.length - 1)
-    if (!total || barsize < MIN_BAR_WIDTH) return text.slice(0, width)
-    const bar = Format.BarFormat(Math.min(1, done / total), {
-      barsize,
-      barGlue: '',
-      barCompleteString: '█'.repeat(barsize),
-      barIncompleteString: '░'.repeat(barsize),
-    })
-    return `${bar} ${text}`
+    const width = (process.stderr.columns || 80) - MARGINS
+    const barWidth = Math.min(BAR_WIDTH, width - text.length - 1)
+    if (!total || barWidth < MIN_BAR_WIDTH) return text.slice(0, width)
+    const filled = Math.round(barWidth * Math.min(1, done / total))
+    return `${'█'.repeat(filled).padEnd(barWidth, '░')} ${text}`
   }
-  let hide: (() => void) | null = null
+  const timer = setInterval(() => {
+    if (spinner) spinner.text = render()
+  }, REDRAW_MS).unref()
+  const unregister = onExit(() => spinner?.stop())
   return {
     update(count) {
       done = count
-      hide ??= showLastLine(render)
+      if (!isStopped) spinner ??= startSpinner(createSpinner, render())
     },
     stop() {
-      hide?.()
-      hide = null
+      isStopped = true
+      clearInterval(timer)
+      unregister()
+      spinner?.stop()
     },
   }
 }
 
-/** The reader of a pipe, such as tee or less, writes to the terminal without telling us. */
+function startSpinner(create: (options: Options) => Spinner, text: string): Spinner {
+  // With CI set, the spinner would print a line for each update, even to a terminal.
+  const { CI } = process.env
+  delete process.env.CI
+  const spinner = create({ handleSignals: false }).start(text)
+  if (CI !== undefined) process.env.CI = CI
+  // It hides the cursor, which would stay hidden after Ctrl-Z or a kill.
+  writeSync(process.stderr.fd, SHOW_CURSOR)
+  return spinner
+}
+
 function hasTerminalToItself(): boolean {
   if (!process.stderr.isTTY || process.env.TERM === 'dumb') return false
+  // The reader of a pipe, such as tee or less, writes to the terminal without telling us.
   // After a plain fstat of a pipe, Node 20 may not follow the symlinks of the next import.
   const stdout = fstatSync(1, { bigint: true })
   return !stdout.isFIFO() && !stdout.isSocket()
 }
 
-/**
- * Keeps a line below all other output. A learner's code and worker threads don't use our
- * printing functions, so this intercepts the streams themselves.
- *
- * @returns a function that removes the line.
- */
-function showLastLine(render: (width: number) => string): () => void {
-  const { stdout, stderr } = process
-  const writeDirectly = stderr.write.bind(stderr)
-  let [isDrawn, isMidLine] = [false, false]
-  const draw = () => {
-    if (isMidLine) return
-    writeDirectly(ERASE_LINE + render((stderr.columns || 80) - RIGHT_MARGIN))
-    isDrawn = true
-  }
-  const erase = () => {
-    if (isDrawn) writeDirectly(ERASE_LINE)
-    isDrawn = false
-  }
-  const originals = [stdout, stderr]
-    .filter(({ isTTY }) => isTTY)
-    .map((stream) => ({ stream, write: stream.write }))
-  for (const { stream, write } of originals) {
-    stream.write = (chunk: string | Uint8Array, ...rest: unknown[]) => {
-      erase()
-      if (chunk.length > 0) isMidLine = chunk.at(-1) !== '\n' && chunk.at(-1) !== 0x0a
-      return Reflect.apply(write, stream, [chunk, ...rest])
-    }
-  }
-  draw()
-  const timer = setInterval(draw, REDRAW_MS).unref()
-  const unregister = onExit(erase)
-  return () => {
-    clearInterval(timer)
-    unregister()
-    erase()
-    for (const { stream, write } of originals) stream.write = write
-  }
+function formatSeconds(exact: number): string {
+  const seconds = Math.max(0, Math.ceil(exact))
+  const minutes = Math.floor(seconds / 60)
+  if (minutes >= 60) return `${Math.floor(minutes / 60)}h${minutes % 60}m`
+  return minutes > 0 ? `${minutes}m${seconds % 60}s` : `${seconds}s`
 }
