@@ -6,6 +6,7 @@ const launch = require('./run.cjs')
 const { existsSync } = require('node:fs')
 const { join } = require('node:path')
 
+const FIND_PROGRAM = 'tools/src/live/processes/find-program.ts'
 const COMMAND = process.platform === 'win32' ? 'node raft' : './raft.sh'
 const USAGE = `usage: ${COMMAND} PART COMMAND …, where PART is part4 or later, or your own
        code, like exercises/part4 (see ${COMMAND} part4 --help)`
@@ -32,7 +33,7 @@ if (name === '--help' || name === '-h') {
 function findProgram(path) {
   const { status, stdout } = require('node:child_process').spawnSync(
     process.execPath,
-    [join(__dirname, 'run.cjs'), 'tools/bin/find-program.js', path],
+    [join(__dirname, 'run.cjs'), '--bundle', FIND_PROGRAM, path],
     { encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] },
   )
   if (status !== 0) process.exit(status || 1)

@@ -1,7 +1,11 @@
 /**
- * The launcher: `node run.cjs [FILE [RAFT_NAME=value …] [ARGUMENT …]]` installs missing
- * packages, and runs FILE in this process, so that signals and Node's options reach it.
- * Variables can be arguments, because each shell has its own syntax for setting them.
+ * The launcher: `node run.cjs [--unix] [--bundle] [FILE [RAFT_NAME=value …] [ARGUMENT …]]`
+ * installs missing packages, and runs FILE in this process, so that signals and Node's
+ * options reach it. Variables can be arguments, because each shell has its own syntax for
+ * setting them. The scripts in package.json are the table of commands:
+ *
+ *   --unix    FILE needs signals, a Unix shell or Unix paths, so Windows is refused.
+ *   --bundle  FILE starts from a cached bundle, which is much quicker than tsx.
  *
  * An old Node must get as far as the version check. That is why this file is CommonJS,
  * avoids syntax such as `?.`, and loads nothing before the check.
@@ -33,13 +37,10 @@ try {
 }
 
 const { install, sudoAdvice } = require('./install.cjs')
-const windows = require('./windows.cjs')
+const { findDeletionProblem, realSpelling, withoutStrayQuote } = require('./windows.cjs')
 
 const IS_WINDOWS = process.platform === 'win32'
-const ROOT = canonical(dirname(__dirname))
-
-/** Learners run these all the time, and a cached bundle starts much sooner than tsx. */
-const BUNDLED_COMMAND = /^tools\/src\/\w+\/(exercise|explore|grade)\/cli\.ts$/
+const ROOT = IS_WINDOWS ? realSpelling(dirname(__dirname)) : dirname(__dirname)
 
 /**
  * The folders that other people's programs write to. They would print a stack trace.
@@ -60,9 +61,10 @@ const CACHES = {
 /**
  * @param {string | undefined} file relative to the repository.
  * @param {string[]} args
+ * @param {boolean} [isBundled]
  * @returns {Promise<void>}
  */
-async function launch(file, args) {
+async function launch(file, args, isBundled) {
   if (IS_WINDOWS) checkDeletion(file, args)
   else if (!isatty(1)) process.on('exit', leaveTerminalAlone)
   // Windows links packages with junctions, which hold absolute paths.
@@ -77,14 +79,14 @@ async function launch(file, args) {
   if (file === undefined) return
   for (const folder of CACHES[file] || []) checkWritable(resolve(ROOT, folder))
   process.on('uncaughtExceptionMonitor', failIfDenied)
-  if (IS_WINDOWS) process.chdir(canonical(process.cwd()))
-  const repaired = IS_WINDOWS ? args.map(windows.repairFolder) : args
+  if (IS_WINDOWS) process.chdir(realSpelling(process.cwd()))
+  const repaired = IS_WINDOWS ? args.map(withoutStrayQuote) : args
   process.argv.splice(1, Infinity, resolve(ROOT, file), ...repaired)
   while (/^RAFT_\w+=/.test(process.argv[2] || '')) {
     const [name = '', ...value] = process.argv.splice(2, 1).join().split('=')
     process.env[name] = value.join('=')
   }
-  if (BUNDLED_COMMAND.test(file)) {
+  if (isBundled) {
     process.argv.splice(1, 0, resolve(ROOT, 'tools/bin/bundled.js'))
   } else if (file.endsWith('.ts')) {
     // @ts-expect-error: this entry point has no types, since it exports nothing to use.
@@ -132,31 +134,12 @@ function leaveTerminalAlone() {
  * @param {string[]} args
  */
 function checkDeletion(file, args) {
-  const { homedir, tmpdir } = require('node:os')
-  const temp = tmpdir()
-  const given = args.filter((arg) => /[/\\]/.test(arg))
-  const paths = [temp, homedir(), ROOT, process.cwd(), ...given]
-  const path = paths.find((each) => windows.cannotDelete(process.versions.node, each))
-  if (!path) return
-  const message =
-    `Node ${process.version} can't delete files whose paths aren't ASCII, as in\n` +
-    `${path}\nInstall the latest Node from nodejs.org.`
+  const problem = findDeletionProblem(ROOT, args)
+  if (!problem) return
   const isBuild = file === undefined || file === 'tools/src/library/package/cli.ts'
   // The tests keep their files there, so correct code would fail.
-  if (path === temp && !isBuild) fail(`error: ${message}`)
-  console.error(`warning: ${message}`)
-}
-
-/**
- * Windows accepts `c:\RAFT` for `C:\raft`, but Node and Vite would load a module once for
- * each spelling. A network drive keeps its letter, as it does in Vite.
- *
- * @param {string} folder
- * @returns {string}
- */
-function canonical(folder) {
-  const real = IS_WINDOWS ? fs.realpathSync.native(folder) : folder
-  return real.startsWith('\\\\') ? folder : real
+  if (problem.isTempFolder && !isBuild) fail(`error: ${problem.message}`)
+  console.error(`warning: ${problem.message}`)
 }
 
 /**
@@ -170,12 +153,16 @@ function fail(message) {
 
 module.exports = launch
 if (require.main === module) {
-  if (IS_WINDOWS && windows.needsWsl(process.argv.slice(2))) {
+  const words = process.argv.slice(2)
+  const [isUnixOnly, isBundled] = ['--unix', '--bundle'].map(
+    (flag) => words[0] === flag && Boolean(words.shift()),
+  )
+  if (IS_WINDOWS && isUnixOnly) {
     console.error(
       "error: this command doesn't run on native Windows; use WSL 2.\n" +
         'See "On Windows" in README.md.',
     )
     process.exit(2)
   }
-  launch(process.argv[2], process.argv.slice(3))
+  launch(words[0], words.slice(1), isBundled)
 }

@@ -1,49 +1,65 @@
-/** The launcher's rules for Windows. */
-const { existsSync } = require('node:fs')
+/** Three quirks of native Windows that the launcher, run.cjs, has to work around. */
+const { existsSync, realpathSync } = require('node:fs')
 
-/** These need signals, a Unix shell or Unix paths. The README lists them too. */
-const NEEDS_WSL = [
-  /^tools\/src\/\w+\/(cluster|chaos|propagate)\//,
-  /^tools\/bench\//,
-  /^tools\/src\/repo\/screenshots\//,
-  /^scripts\/(testing\/fuzz\.ts|docs\/cli-reference\.ts)/,
-  /^scripts\/testing\/check\.ts($|.* consistency)/,
-  // A student's own `fs` calls may work only on Unix.
-  /^tools\/src\/course\/grade\/.* --class\b/,
-  // The slow tests. `npm test` sets a variable before `run`.
-  /^node_modules\/vitest\/vitest\.mjs run/,
+/**
+ * The versions of Node whose `fs.rmSync` skips a non-ASCII path, or crashes on it
+ * (nodejs/node#61067). Each range includes its first version, but not its last.
+ */
+const BROKEN_DELETION = [
+  { from: '23.0.0', fixedIn: '24.13.1' },
+  { from: '25.0.0', fixedIn: '25.4.0' },
 ]
 
 /**
- * @param {string[]} args the launcher's.
- * @returns {boolean}
+ * Finds a path that the command will use, but below which this Node can't delete files.
+ * Storage calls `rmSync`, in our code and in every exercise, so all we can do is say so.
+ *
+ * @param {string} root the repository.
+ * @param {string[]} args the command's arguments, some of which may be paths.
+ * @param {string} version Node's, like `24.11.1`.
+ * @returns {{ message: string, isTempFolder: boolean } | null}
  */
-function needsWsl(args) {
-  return NEEDS_WSL.some((pattern) => pattern.test(args.join(' ')))
+function findDeletionProblem(root, args, version = process.versions.node) {
+  /** @param {string} other */
+  const isBefore = (other) => version.localeCompare(other, 'en', { numeric: true }) < 0
+  if (!BROKEN_DELETION.some(({ from, fixedIn }) => !isBefore(from) && isBefore(fixedIn)))
+    return null
+  const { homedir, tmpdir } = require('node:os')
+  const givenPaths = args.filter((arg) => /[/\\]/.test(arg))
+  const paths = [tmpdir(), homedir(), root, process.cwd(), ...givenPaths]
+  const path = paths.find((each) => /\P{ASCII}/u.test(each))
+  if (!path) return null
+  const message =
+    `Node ${version} can't delete files whose paths aren't ASCII, as in\n` +
+    `${path}\nInstall the latest Node from nodejs.org.`
+  return { message, isTempFolder: path === tmpdir() }
 }
 
 /**
- * In these versions, `fs.rmSync` skips a non-ASCII path or crashes (nodejs/node#61067).
- * Storage calls it, in our code and in every exercise, so we can't work around that.
+ * A folder's path, in the case that it has on disk. Windows accepts `c:\RAFT` for
+ * `C:\raft`, but Node and Vite would load a module once for each spelling.
  *
- * @param {string} version like `24.11.1`.
- * @param {string} path
- * @returns {boolean}
- */
-function cannotDelete(version, path) {
-  const isAffected = /^(23\.|24\.(\d|1[0-2])\.|24\.13\.0|25\.[0-3]\.)/.test(version)
-  return isAffected && /\P{ASCII}/u.test(path)
-}
-
-/**
- * Windows PowerShell completes a folder as `'.\my code\'`, and then passes `.\my code"`.
- *
- * @param {string} argument
+ * @param {string} folder
  * @returns {string}
  */
-function repairFolder(argument) {
-  const [, folder] = /^(.*\\.* .*)"$/.exec(argument) ?? []
-  return folder && existsSync(folder) ? folder : argument
+function realSpelling(folder) {
+  const real = realpathSync.native(folder)
+  // A network drive resolves to `\\server\share`. It keeps its letter, as it does in Vite.
+  return real.startsWith('\\\\') ? folder : real
 }
 
-module.exports = { cannotDelete, needsWsl, repairFolder }
+/**
+ * Tab completion in Windows PowerShell writes a folder with a space as `'.\my code\'`.
+ * PowerShell passes that on in double quotes, where the final backslash escapes the
+ * closing quote, so the program receives `.\my code"`.
+ *
+ * @param {string} argument
+ * @returns {string} the folder, or any other argument as it is.
+ */
+function withoutStrayQuote(argument) {
+  const folder = argument.slice(0, -1)
+  const wasMangled = argument.endsWith('"') && /\\.* /.test(folder)
+  return wasMangled && existsSync(folder) ? folder : argument
+}
+
+module.exports = { findDeletionProblem, realSpelling, withoutStrayQuote }

@@ -58,10 +58,9 @@ async function renderPage(): Promise<string> {
   for (const [name, script] of scripts.sort(([a], [b]) => (a < b ? -1 : 1))) {
     const file = / (\S+\.ts)$/.exec(script)?.[1]
     if (file && hasHelp(file)) tools.push({ name: `npm run ${name}`, file })
-    // A retired script only prints its new name.
-    else if (!script.startsWith('node -e')) {
+    else {
       const command = script
-        .replace(/^node scripts\/run\.cjs (&& )?/, '')
+        .replace(/^node scripts\/run\.cjs (&& |--unix )?/, '')
         .replaceAll('|', '\\|')
       otherRows.push(`| \`npm run ${name}\` | \`${command}\` |`)
     }

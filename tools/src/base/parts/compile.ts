@@ -8,7 +8,7 @@ import { isExerciseOrPuzzle, LAB_FILE, listParts } from './find.ts'
 import { prepareCopy } from './prepare.ts'
 import { SOURCE_MAP_MARKER } from './source-map.ts'
 
-/** Assembled, because bin/sources.js replaces this expression even inside strings. */
+/** Assembled, because bundle-cache.js replaces this expression even inside strings. */
 const IMPORT_META_URL = ['import', 'meta', 'url'].join('.')
 
 /** Contents to compile in place of an existing file. */

@@ -10,6 +10,7 @@ import { createProgram, integerOption } from '../../base/cli/command.ts'
 import { runMain, UsageError } from '../../base/cli/exit.ts'
 import { describeMutedCall } from '../../base/cli/mute-console.ts'
 import { openPage } from '../../base/cli/open.ts'
+import { isWindows } from '../../base/cli/platform.ts'
 import { printError, printLine, printVerbatim } from '../../base/cli/print.ts'
 import { showProgress } from '../../base/cli/progress.ts'
 import { ROOT } from '../../base/cli/root.ts'
@@ -91,6 +92,9 @@ async function main(): Promise<number> {
   const options = command.opts<Options>()
   assertPathSupported('Vite', ROOT)
   if (options.class !== undefined) {
+    // A student's own `fs` calls may work only on Unix.
+    if (isWindows())
+      throw new UsageError("--class doesn't run on native Windows; use WSL 2")
     const part = resolveMarkedPart(command.args[0] ?? '')
     const { formatSheet, markClass, summarize } = await import('./mark-sheet.ts')
     const settings = { part, seeds: options.seeds, scenarioSeeds: SCENARIO_SEEDS }

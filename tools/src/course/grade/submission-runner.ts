@@ -17,6 +17,8 @@ import {
   type RunnerStopped,
 } from './protocol.ts'
 
+const WORK_FILE = join(import.meta.dirname, 'work.ts')
+
 /** Enough for a stack trace. */
 const MAX_STDERR_CHARS = 4_000
 /** How Node exits on Windows when its heap is full, in place of SIGABRT. */
@@ -41,7 +43,7 @@ export class SubmissionRunner {
     this.cpuLimitS = cpuLimitS
     const env = withoutTestSettings(process.env)
     setTempDir(this.tempDir, env)
-    this.child = fork(join(ROOT, 'tools/bin/grader.js'), {
+    this.child = fork(join(ROOT, 'tools/bin/bundled.js'), [WORK_FILE], {
       // Don't inherit our own flags: the child needs no loader.
       execArgv: [`--max-old-space-size=${MEMORY_LIMIT_MB}`],
       env: {

@@ -3,10 +3,10 @@ import { Tinypool } from 'tinypool'
 import { UsageError } from '../../base/cli/exit.ts'
 import { noteMutedCall } from '../../base/cli/mute-console.ts'
 import { TERMINATION_INVARIANT } from '../../base/testlog/invariants.ts'
-import { compileWorker } from './bundle.ts'
 import type { GeneratorOptions, Schedule } from './schedule.ts'
 import { NOT_STARTED, watchForStall } from './stall.ts'
 import type { Batch, FailingSeed, SystemFailure, Tally } from './worker.ts'
+import { workerUrl } from './worker-url.ts'
 
 export interface SeedSearch {
   /** The compiled part. */
@@ -66,14 +66,14 @@ export class Explorer {
   private readonly pool: Tinypool
 
   static async create(jobs: number, limits = DEFAULT_LIMITS): Promise<Explorer> {
-    return new Explorer(Math.min(jobs, MAX_JOBS), limits, await compileWorker('worker'))
+    return new Explorer(Math.min(jobs, MAX_JOBS), limits, await workerUrl('worker'))
   }
 
-  private constructor(jobs: number, limits: Limits, workerUrl: string) {
+  private constructor(jobs: number, limits: Limits, worker: URL) {
     this.jobs = jobs
     this.limits = limits
     this.pool = new Tinypool({
-      filename: workerUrl,
+      filename: worker.href,
       // The worker is plain JavaScript, so skip the slow-starting TypeScript loader.
       execArgv: [],
       minThreads: jobs,

@@ -31,7 +31,7 @@ export function withFrozenMinority(
 /**
  * Freezes the largest minority of a healthy cluster, with or without its leader.
  *
- * @throws InvariantViolation if a client that tries those servers first gets no answer.
+ * @throws InvariantViolation if a client that tries those servers first gets no response.
  */
 export async function checkFrozenMinority(
   simulation: Simulation,

@@ -18,10 +18,10 @@ import {
   type ModelCheckTask,
 } from '../model-check/task.ts'
 import type { Part } from '../simulator/index.ts'
-import { compileWorker } from './bundle.ts'
 import type { FailingCase } from './case.ts'
 import type { ModelCheckJob, ModelCheckMessage } from './model-check-worker.ts'
 import type { ModelCheckOptions } from './options.ts'
+import { workerUrl } from './worker-url.ts'
 
 /** An event that takes longer than this is treated as an infinite loop. */
 const EVENT_TIMEOUT_MS = 60_000
@@ -81,7 +81,7 @@ export async function runModelCheck(
   task: ModelCheckTask,
 ): Promise<ModelCheckReport> {
   const workerData: ModelCheckJob = { code, task }
-  const worker = new Worker(new URL(await compileWorker('model-check-worker')), {
+  const worker = new Worker(await workerUrl('model-check-worker'), {
     workerData,
     execArgv: [],
     resourceLimits: {

@@ -20,15 +20,16 @@ import { selectTests } from '../../../src/course/dotest/select.ts'
 import { serverSteps } from '../../../src/course/grade/next-steps.ts'
 import { seeded } from '../../../src/sim/harness/seeded.ts'
 import { asException, evidenceOf } from '../../../src/sim/simulator/evidence.ts'
+import { runHere } from '../../support/run-here.ts'
 // Loaded now, while the platform is still the real one.
 import '../../../src/base/cli/pattern.ts'
+import 'oxc-parser'
 import 'tinyglobby'
 
 const require = createRequire(import.meta.url)
 const {
-  cannotDelete,
-  needsWsl,
-  repairFolder,
+  findDeletionProblem,
+  withoutStrayQuote,
 } = require('../../../../scripts/windows.cjs')
 const TEMP = tmpdir()
 
@@ -110,17 +111,18 @@ function folderWith(files: Record<string, string>): string {
 
 test('exactly the scripts that the README lists need WSL', () => {
   const { scripts } = JSON.parse(read('package.json'))
-  const isRefused = (name: string, ...args: string[]) =>
-    needsWsl([...scripts[name].split('run.cjs ').at(-1).split(' '), ...args])
   const table = read('README.md')
     .match(/^\| (Learners|Contributors) \|.*/gm)
     ?.join()
   for (const name of Object.keys(scripts)) {
     const isListed = table?.includes(`\`${name.replace(/^bench:.*/, 'bench')}\``)
-    expect(isRefused(name), name).toBe(isListed)
+    expect(scripts[name].includes('run.cjs --unix '), name).toBe(isListed)
   }
-  expect(isRefused('grade', '--class=work', 'part1')).toBe(true)
-  expect(isRefused('grade', 'part1', '--class', 'work')).toBe(true)
+})
+
+test('marking a class needs WSL', { tags: 'slow' }, async () => {
+  const run = await runHere('tools/src/course/grade/cli.ts', 'part1', '--class=work')
+  expect(run).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('WSL 2') })
 })
 
 test('the grader suggests only commands that run', () => {
@@ -143,15 +145,16 @@ test('wildcards are expanded, and brackets are text', async () => {
 
 test('the quote that PowerShell leaves after a folder is removed', () => {
   const folder = join(folderWith({ 'a\\my code/file': '' }), 'a\\my code')
-  expect(repairFolder(`${folder}"`)).toBe(folder)
-  expect(repairFolder('a\\b "c"')).toBe('a\\b "c"')
+  expect(withoutStrayQuote(`${folder}"`)).toBe(folder)
+  expect(withoutStrayQuote('a\\b "c"')).toBe('a\\b "c"')
 })
 
 test('only some versions of Node fail to delete an accented path', () => {
   const affected = ['23.0.0', '24.2.0', '24.13.0', '25.3.0']
   const versions = [...affected, '22.23.0', '24.13.1', '24.20.0', '25.4.0', '25.10.0']
-  expect(versions.filter((each) => cannotDelete(each, 'C:\\é'))).toEqual(affected)
-  expect(cannotDelete('24.2.0', ROOT)).toBe(false)
+  const hasProblem = (version: string) => findDeletionProblem('C:\\', ['C:\\é'], version)
+  expect(versions.filter(hasProblem)).toEqual(affected)
+  expect(findDeletionProblem('C:\\', ['é', 'C:\\e'], '24.2.0')).toBeNull()
 })
 
 test('a stray tick of CPU time is idle, but steady work is not', () => {

@@ -245,7 +245,7 @@ test.each(['v20.19.0', 'v22.2.0', 'v100.0.0'])('Node %s is accepted', (version) 
 })
 
 test.each([
-  [['scripts/run.cjs', 'tools/src/live/chaos/cli.ts'], /^error: .*use WSL 2/],
+  [['scripts/run.cjs', '--unix', 'a.ts'], /^error: .*use WSL 2/],
   [['scripts/raft.cjs', 'part1'], /^usage: node raft PART/],
 ])('on Windows, %j stops before it installs anything', (args, message) => {
   writeFileSync(
@@ -286,16 +286,17 @@ test.each([
   ])
 })
 
-test('the grader starts from a cached bundle, until one of its sources changes', () => {
+test('--bundle starts a command from a cached bundle, until one of its sources changes', () => {
   rmSync(join(folder, 'node_modules'), { recursive: true })
   symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'))
-  cpSync(join(ROOT, 'tools/bin'), join(folder, 'tools/bin'), { recursive: true })
+  for (const path of ['tools/bin', 'tools/src/base/cli/bundle-cache.js'])
+    cpSync(join(ROOT, path), join(folder, path), { recursive: true })
   const file = 'tools/src/course/grade/cli.ts'
   mkdirSync(join(folder, file, '..'), { recursive: true })
   for (const word of ['before', 'after']) {
     const code = `console.log(JSON.stringify(['${word}', ...process.argv.slice(1)]))`
     writeFileSync(join(folder, file), code)
-    const { stdout } = launch(file, ...ARGS)
+    const { stdout } = launch('--bundle', file, ...ARGS)
     expect(JSON.parse(stdout)).toEqual([word, join(folder, file), ...ARGS])
   }
   expect(readdirSync(join(folder, 'dist/compiled'))).toHaveLength(1)

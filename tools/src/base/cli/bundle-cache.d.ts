@@ -1,0 +1,21 @@
+import type { BuildOptions } from 'esbuild'
+
+/** esbuild's options. By default, the bundle is an ES module for Node. */
+export interface BundleOptions extends BuildOptions {
+  /** Changes the text of each source. Use a separate cache for each such function. */
+  readonly adapt?: (text: string) => string
+}
+
+/** A `banner` that lets an ES module include CommonJS packages, which call `require`. */
+export const REQUIRE_BANNER: { readonly js: string }
+
+/** The folder of an up-to-date build, if `cache` has one. */
+export function findBundle(cache: string, options: BundleOptions): string | undefined
+
+/**
+ * The folder of an up-to-date build, which is made first if necessary.
+ *
+ * @param cache a folder for the builds of this one program.
+ * @throws esbuild's error, or a system error if the build cannot be saved.
+ */
+export function cachedBundle(cache: string, options: BundleOptions): Promise<string>
