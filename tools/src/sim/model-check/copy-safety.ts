@@ -3,7 +3,8 @@
  * cannot inspect closures or private fields, so only reviewed code qualifies.
  */
 import type { Part } from '../simulator/part.ts'
-import { EffectRecorder, Incarnation } from './incarnation.ts'
+import { EffectRecorder } from './effects.ts'
+import { Incarnation } from './incarnation.ts'
 import { Interner } from './interner.ts'
 
 /** When one is out of date, `npm run check` prints the checklist for a new review. */
@@ -35,14 +36,13 @@ function isReviewed(server: object): boolean {
 /** A server for inspection. It is never started. */
 export function buildServer(part: Part): object {
   const disk = part.storage?.newDisk() ?? null
-  const getRecorder = () => new EffectRecorder('', null)
   const context = {
     part,
     id: 0,
     ids: [0, 1, 2],
     disk,
-    names: new Interner(),
-    draft: getRecorder,
+    interner: new Interner(),
+    currentRecorder: () => new EffectRecorder('', null),
   }
   return new Incarnation(context, 0).server
 }

@@ -5,12 +5,8 @@
 import { InvariantChecker } from '../simulator/invariants/checker.ts'
 import type { Entry, ServerView } from '../simulator/view.ts'
 import { isDiskCopySafe } from './copy-safety.ts'
-import {
-  type CrashPoint,
-  FLUSHED_FRACTIONS,
-  ModelTimer,
-  type ServerContext,
-} from './incarnation.ts'
+import { type CrashPoint, FLUSHED_FRACTIONS, ModelTimer } from './effects.ts'
+import type { ServerContext } from './incarnation.ts'
 import type { NondeterminismMonitor } from './monitor.ts'
 import { placeholder, Replica, type ReplicaInput } from './replica.ts'
 import type {
@@ -33,14 +29,14 @@ interface ReplayState extends ServerState {
 const HIGH_RANDOM = 0.999
 
 export class ReplayedServer implements ServerModel {
-  private readonly context: Omit<ServerContext, 'draft' | 'disk'>
+  private readonly context: Omit<ServerContext, 'currentRecorder' | 'disk'>
   private readonly monitor: NondeterminismMonitor
   private readonly changeDetector = new InvariantChecker([])
   private readonly canCompareDisks: boolean
-  private readonly peerObjects: ServerState['held']
+  private readonly peerObjects: ServerState['peerObjects']
 
   constructor(
-    context: Omit<ServerContext, 'draft' | 'disk'>,
+    context: Omit<ServerContext, 'currentRecorder' | 'disk'>,
     monitor: NondeterminismMonitor,
   ) {
     this.context = { ...context, onClockRead: () => monitor.note('clock') }
@@ -56,12 +52,12 @@ export class ReplayedServer implements ServerModel {
     return this.recordState(replica, captureView(replica, new Map()), [], 'start')
   }
 
-  bring(state: ServerState): ServerView {
+  viewOf(state: ServerState): ServerView {
     return state.seen.now
   }
 
   effectOf(state: ReplayState, event: ModelEvent): EventEffect {
-    const key = event.do === 'message' ? event.what.name : event.what
+    const key = event.do === 'message' ? event.what.internedId : event.what
     const cached = state.effects.get(key)
     if (cached) return cached
     const effect = this.execute(state, event, null)
@@ -73,12 +69,12 @@ export class ReplayedServer implements ServerModel {
     const uninterrupted = this.effectOf(state, event)
     if (uninterrupted.crashes) return uninterrupted.crashes
     const distinctOutcomes = new Map<string, CrashOutcome>()
-    const crashPoints = event.do === 'crash' ? 1 : uninterrupted.moments
-    for (let moment = 0; moment < crashPoints; moment += 1) {
-      for (const fractionIndex of FLUSHED_FRACTIONS.keys()) {
-        const crash = { moment, luck: fractionIndex }
+    const crashPoints = event.do === 'crash' ? 1 : uninterrupted.writeBoundaries
+    for (let writeBoundary = 0; writeBoundary < crashPoints; writeBoundary += 1) {
+      for (const flushedFraction of FLUSHED_FRACTIONS) {
+        const crash = { writeBoundary, flushedFraction }
         const effect = this.execute(state, event, crash)
-        const key = `${effect.state.name} ${effect.sent.length} ${effect.applied.length}`
+        const key = `${effect.state.internedId} ${effect.sent.length} ${effect.applied.length}`
         if (!distinctOutcomes.has(key)) distinctOutcomes.set(key, { crash, effect })
       }
     }
@@ -132,10 +128,10 @@ export class ReplayedServer implements ServerModel {
     const identity =
       hasRestarted && this.canCompareDisks
         ? JSON.stringify(replica.context.disk)
-        : `${before.name} ${inputKey({ event, timerIndex, crash })}`
+        : `${before.internedId} ${inputKey({ event, timerIndex, crash })}`
     const state = this.recordState(replica, view, inputs, identity)
     this.checkDeterminism(inputs)
-    return { ...output, state, isNews: hasChanges, verdicts: new Map(), crashes: null }
+    return { ...output, state, hasChanges, verdicts: new Map(), crashes: null }
   }
 
   private checkDeterminism(inputs: readonly RecordedInput[]): void {
@@ -151,19 +147,19 @@ export class ReplayedServer implements ServerModel {
     inputs: readonly RecordedInput[],
     identity: string,
   ): ReplayState {
-    const { id, names } = this.context
+    const { id, interner } = this.context
     this.changeDetector.observe(id, view)
     const seen = this.changeDetector.lastSeen(id)
-    const stateId = names.of(`server ${id} ${seen.before.lastApplied} ${identity}`)
+    const stateId = interner.of(`server ${id} ${seen.before.lastApplied} ${identity}`)
     const timers = incarnation.timers.map(
-      ({ kind, name }) => new ModelTimer(kind, placeholder, name),
+      ({ kind, internedId }) => new ModelTimer(kind, placeholder, internedId),
     )
     return {
-      name: stateId,
+      internedId: stateId,
       seen,
       timers,
       inputs,
-      held: this.peerObjects,
+      peerObjects: this.peerObjects,
       effects: new Map(),
     }
   }
@@ -176,9 +172,9 @@ function reproduces(replica: Replica, inputs: readonly RecordedInput[]): boolean
 }
 
 function inputKey({ event, timerIndex, crash }: ReplicaInput): string {
-  const crashKey = crash ? `${crash.moment} ${crash.luck}` : ''
+  const crashKey = crash ? `${crash.writeBoundary} ${crash.flushedFraction}` : ''
   if (event.do === 'timer') return `timer ${timerIndex} ${crashKey}`
-  return `${event.do} ${event.do === 'message' ? event.what.name : event.what} ${crashKey}`
+  return `${event.do} ${event.do === 'message' ? event.what.internedId : event.what} ${crashKey}`
 }
 
 /** Invariants compare entries by reference, so unchanged entries keep their `copies`. */

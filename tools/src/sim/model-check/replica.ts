@@ -2,14 +2,8 @@
 import { PowerFailure } from '../simulator/machine.ts'
 import { deepCopy } from '../simulator/network.ts'
 import type { AppliedEntry, Entry } from '../simulator/view.ts'
-import {
-  type CrashPoint,
-  EffectRecorder,
-  FLUSHED_FRACTIONS,
-  Incarnation,
-  type ModelMessage,
-  type ServerContext,
-} from './incarnation.ts'
+import { type CrashPoint, EffectRecorder, type ModelMessage } from './effects.ts'
+import { Incarnation, type ServerContext } from './incarnation.ts'
 import { applyEvent, type ModelEvent } from './server-model.ts'
 
 export interface ReplicaInput {
@@ -22,7 +16,7 @@ export interface ReplicaInput {
 export interface ReplicaOutput {
   readonly sent: readonly ModelMessage[]
   readonly applied: readonly AppliedEntry[]
-  readonly moments: number
+  readonly writeBoundaries: number
   readonly hasRestarted: boolean
   readonly error: unknown
 }
@@ -34,9 +28,9 @@ export class Replica {
   /** The reply callbacks of this incarnation, in the order of their requests. */
   private callbacks: ModelMessage['onReply'][] = []
 
-  constructor(context: Omit<ServerContext, 'draft' | 'disk'>) {
+  constructor(context: Omit<ServerContext, 'currentRecorder' | 'disk'>) {
     const disk = context.part.storage?.newDisk() ?? null
-    this.context = { ...context, disk, draft: () => this.recorder }
+    this.context = { ...context, disk, currentRecorder: () => this.recorder }
     this.incarnation = new Incarnation(this.context, 0)
     this.incarnation.server.start()
   }
@@ -53,12 +47,12 @@ export class Replica {
     } catch (thrown) {
       error = thrown ?? 'nothing'
     }
-    const { applied, moments } = this.recorder
+    const { applied, writeBoundaries } = this.recorder
     const sent = this.recorder.sent.map((message) => this.detachCallback(message))
     return {
       sent,
       applied,
-      moments,
+      writeBoundaries,
       error,
       hasRestarted: this.incarnation !== oldIncarnation,
     }
@@ -71,11 +65,13 @@ export class Replica {
   }
 
   /** Identifies everything observable about the latest step. */
-  signature({ sent, applied, moments, error }: ReplicaOutput): number {
+  signature({ sent, applied, writeBoundaries, error }: ReplicaOutput): number {
     const { term, votedFor, role, commitIndex, lastApplied } = this.incarnation.view
     const state = [term, votedFor, role, commitIndex, lastApplied, this.entries()]
-    const ids = [...sent, ...this.incarnation.timers].map(({ name }) => name)
-    return this.context.names.of(JSON.stringify([state, ids, applied, moments, !error]))
+    const ids = [...sent, ...this.incarnation.timers].map(({ internedId }) => internedId)
+    return this.context.interner.of(
+      JSON.stringify([state, ids, applied, writeBoundaries, !error]),
+    )
   }
 
   private deliver(input: ReplicaInput): void {
@@ -83,7 +79,7 @@ export class Replica {
       applyEvent(this.incarnation, this.bindEvent(input), this.context)
     } catch (thrown) {
       if (!(thrown instanceof PowerFailure)) throw thrown
-      this.context.disk?.crash(() => FLUSHED_FRACTIONS[input.crash?.luck ?? 0] ?? 0)
+      this.context.disk?.crash(() => input.crash?.flushedFraction ?? 0)
       this.callbacks = []
       this.incarnation = new Incarnation(this.context, this.incarnation.number + 1)
       this.incarnation.server.start()
@@ -106,11 +102,13 @@ export class Replica {
   /** Replaces a request's callback with an index that is valid in every replay. */
   private detachCallback(message: ModelMessage): ModelMessage {
     if (message.kind === 'reply') return message
-    const isAwaited = message.life === this.incarnation.number
+    const isAwaited = message.callerIncarnation === this.incarnation.number
     const callbackIndex = isAwaited ? this.callbacks.push(message.onReply) - 1 : -1
-    const messageId = this.context.names.of(`request ${message.name} ${callbackIndex}`)
+    const messageId = this.context.interner.of(
+      `request ${message.internedId} ${callbackIndex}`,
+    )
     const onReply = isAwaited ? placeholder : null
-    return { ...message, name: messageId, callbackIndex, onReply, held: [] }
+    return { ...message, internedId: messageId, callbackIndex, onReply, peerObjects: [] }
   }
 }
 

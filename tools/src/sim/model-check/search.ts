@@ -9,7 +9,7 @@ import { INVARIANTS } from '../simulator/invariants/index.ts'
 import { InvariantViolation } from '../simulator/invariants/invariant.ts'
 import type { Part } from '../simulator/part.ts'
 import { checkpoint, restoreCheckpoint, serializeCheckpoint } from './checkpoint.ts'
-import type { CrashPoint, ModelMessage, ModelTimer } from './incarnation.ts'
+import type { CrashPoint, ModelMessage, ModelTimer } from './effects.ts'
 import { Interner, stateKey } from './interner.ts'
 import type { NondeterminismMonitor } from './monitor.ts'
 import { ReplayedServer } from './replayed-server.ts'
@@ -113,14 +113,15 @@ export class ModelChecker {
     memoize = true,
     monitor?: NondeterminismMonitor,
   ) {
-    const { interner: names } = this
+    const { interner } = this
     this.memoize = memoize
     const ids = Array.from({ length: size }, (_, id) => id)
     this.replayedServers =
-      monitor && ids.map((id) => new ReplayedServer({ part, id, ids, names }, monitor))
+      monitor &&
+      ids.map((id) => new ReplayedServer({ part, id, ids, interner }, monitor))
     this.servers =
       this.replayedServers ??
-      ids.map((id) => new CopiedServer({ part, id, ids, names }, memoize))
+      ids.map((id) => new CopiedServer({ part, id, ids, interner }, memoize))
     this.checker = new InvariantChecker([...INVARIANTS, ...(part.rules ?? [])])
     this.start = {
       servers: this.servers.map((server) => server.start()),
@@ -134,7 +135,7 @@ export class ModelChecker {
 
   /** Searches breadth first, so the trace that it finds is a shortest one. */
   run(from: ClusterState, { bounds, isGoal, isOver }: SearchOptions): SearchResult {
-    const seen = new Set([this.nameOf(from)])
+    const seen = new Set([this.keyOf(from)])
     let frontier = [from]
     let depth = 0
     let expandedCount = 0
@@ -152,7 +153,7 @@ export class ModelChecker {
           const { after: end, violation } = this.take(cluster, step)
           if (violation) return { ...defaults, states, depth: depth + 1, end, violation }
           const sizeBefore = seen.size
-          if (seen.add(this.nameOf(end)).size === sizeBefore) continue
+          if (seen.add(this.keyOf(end)).size === sizeBefore) continue
           if (isGoal?.(end)) return { ...defaults, states, depth: depth + 1, end }
           nextFrontier.push(end)
         }
@@ -186,7 +187,8 @@ export class ModelChecker {
       const effect = model.effectOf(state, event)
       const step = { server, event, crash: null, effect, arrivesAgain: false }
       // Only a leader accepts commands.
-      const isNoOp = effect.state.name === state.name && effect.sent.length === 0
+      const isNoOp =
+        effect.state.internedId === state.internedId && effect.sent.length === 0
       if (event.do === 'submit' && isNoOp) return
       if (event.do !== 'crash') steps.push(step)
       if (event.do === 'message' && spent.doubled < bounds.doubled) {
@@ -227,9 +229,11 @@ export class ModelChecker {
     step: Transition,
   ): { readonly after: ClusterState; readonly violation: Error | null } {
     const { server: id, effect } = step
-    const { state, error, isNews } = effect
+    const { state, error, hasChanges } = effect
     const verdict =
-      error || !isNews ? before.history : this.checkInvariantsCached(before, id, effect)
+      error || !hasChanges
+        ? before.history
+        : this.checkInvariantsCached(before, id, effect)
     const isViolation = verdict instanceof InvariantViolation
     const servers = before.servers.slice()
     servers[id] = state
@@ -267,8 +271,8 @@ export class ModelChecker {
   private checkInvariantsCached(before: ClusterState, id: number, effect: EventEffect) {
     if (!this.memoize) return this.checkInvariants(before, id, effect)
     // The result depends only on the servers' states and the invariants' own state.
-    const ids = before.servers.map(({ name }) => name)
-    ids.push(before.history.name)
+    const ids = before.servers.map(({ internedId }) => internedId)
+    ids.push(before.history.internedId)
     const key = stateKey(ids)
     const cached = effect.verdicts.get(key)
     if (cached) return cached
@@ -293,9 +297,9 @@ export class ModelChecker {
     restoreCheckpoint(before.history.memory)
     for (const [otherId, state] of before.servers.entries()) {
       checker.goOnFrom(state.seen)
-      if (otherId !== id) this.servers[otherId]?.bring(state)
+      if (otherId !== id) this.servers[otherId]?.viewOf(state)
     }
-    const view = (this.servers[id] as ServerModel).bring(effect.state)
+    const view = (this.servers[id] as ServerModel).viewOf(effect.state)
     if (effect.hasRestarted) checker.restarted(id)
     for (const entry of effect.applied) checker.applied(id, view, entry)
     checker.observe(id, view)
@@ -305,7 +309,7 @@ export class ModelChecker {
   private checkpointInvariants(): InvariantState {
     const memory = checkpoint({ ...this.checker.memories }, () => false)
     const stateId = this.interner.of(serializeCheckpoint(memory, cachedJson))
-    const interned = this.invariantStates.get(stateId) ?? { name: stateId, memory }
+    const interned = this.invariantStates.get(stateId) ?? { internedId: stateId, memory }
     this.invariantStates.set(stateId, interned)
     return interned
   }
@@ -322,17 +326,23 @@ export class ModelChecker {
     if (cached) return cached
     const text = `${from}>${to} ${message.method} ${JSON.stringify(message.args)}`
     const id = this.interner.of(text)
-    const original = message.before ?? message
-    const orphan = { ...message, onReply: null, before: original, held: [], name: id }
+    const original = message.original ?? message
+    const orphan = {
+      ...message,
+      onReply: null,
+      original,
+      peerObjects: [],
+      internedId: id,
+    }
     this.orphans.set(message, orphan)
     return orphan
   }
 
   /** Returns a key for the state. States with equal keys have the same future. */
-  nameOf({ servers, messages, history, spent }: ClusterState): string {
+  keyOf({ servers, messages, history, spent }: ClusterState): string {
     const { timeouts, heartbeats, commands, crashes, doubled } = spent
-    const ids = [history.name, timeouts, heartbeats, commands, crashes, doubled]
-    for (const { name } of servers) ids.push(name)
+    const ids = [history.internedId, timeouts, heartbeats, commands, crashes, doubled]
+    for (const { internedId } of servers) ids.push(internedId)
     // Messages are unordered, so sort their IDs. Insertion sort is fastest for so few.
     const firstSlot = ids.length
     for (const message of messages) {
@@ -348,17 +358,21 @@ export class ModelChecker {
 
   /** A message's ID changes once its caller has dropped the objects that it captured. */
   private messageId(message: ModelMessage, servers: readonly ServerState[]): number {
-    const { held, kind, from, to, name } = message
+    const { peerObjects, kind, from, to, internedId } = message
     const currentObjects =
-      kind === 'request' ? servers[from]?.held[to] : servers[to]?.held[from]
+      kind === 'request'
+        ? servers[from]?.peerObjects[to]
+        : servers[to]?.peerObjects[from]
     if (
-      held.length === currentObjects?.length &&
-      held.every((object, i) => object === currentObjects[i])
+      peerObjects.length === currentObjects?.length &&
+      peerObjects.every((object, i) => object === currentObjects[i])
     )
-      return name
+      return internedId
     const cached = this.staleIds.get(message)
     if (cached !== undefined) return cached
-    const staleId = this.interner.of(`stale ${name} ${held.map(cachedJson)}`)
+    const staleId = this.interner.of(
+      `stale ${internedId} ${peerObjects.map(cachedJson)}`,
+    )
     this.staleIds.set(message, staleId)
     return staleId
   }

@@ -17,34 +17,33 @@ import {
   type CrashPoint,
   EffectRecorder,
   FLUSHED_FRACTIONS,
-  Incarnation,
   type ModelMessage,
   ModelTimer,
-  type ServerContext,
-} from './incarnation.ts'
+} from './effects.ts'
+import { Incarnation, type ServerContext } from './incarnation.ts'
 
 /** An immutable state of one server. */
 export interface ServerState {
   readonly timers: readonly ModelTimer[]
   /** The invariant checker's latest record of the server. */
   readonly seen: ObservedServer
-  /** An interned ID. States with the same ID have the same future. */
-  readonly name: number
+  /** States with the same ID have the same future. */
+  readonly internedId: number
   /** The server's per-peer objects, such as a batch of entries in flight. */
-  readonly held: readonly (readonly object[])[]
+  readonly peerObjects: readonly (readonly object[])[]
   /** The cached effects of the events tried in this state, keyed by `event.what`. */
   readonly effects: Map<unknown, EventEffect>
 }
 
 interface CopiedState extends ServerState {
-  readonly life: Incarnation
+  readonly incarnation: Incarnation
   readonly memory: Checkpoint
 }
 
 /** Computes a server's transitions. Accepts only states that it returned itself. */
 export interface ServerModel {
   start(): ServerState
-  bring(state: ServerState): ServerView
+  viewOf(state: ServerState): ServerView
   effectOf(state: ServerState, event: ModelEvent): EventEffect
   crashesOf(state: ServerState, event: ModelEvent): readonly CrashOutcome[]
 }
@@ -55,11 +54,11 @@ export interface EventEffect {
   readonly sent: readonly ModelMessage[]
   readonly applied: readonly AppliedEntry[]
   /** Whether anything changed that the invariants need to see. */
-  readonly isNews: boolean
+  readonly hasChanges: boolean
   readonly hasRestarted: boolean
   /** The error that the part's code threw; null if none. */
   readonly error: unknown
-  readonly moments: number
+  readonly writeBoundaries: number
   /** Cached invariant checks, keyed by the invariants' state and all server states. */
   readonly verdicts: Map<string, InvariantState | InvariantViolation>
   /** The outcomes if power fails during this event; null until they are computed. */
@@ -73,7 +72,7 @@ export interface CrashOutcome {
 
 /** The state that the invariants have accumulated during a run. */
 export interface InvariantState {
-  readonly name: number
+  readonly internedId: number
   readonly memory: Checkpoint
 }
 
@@ -98,9 +97,12 @@ export class CopiedServer implements ServerModel {
   private recorder = new EffectRecorder('', null)
   private incarnationCount = 0
 
-  constructor(context: Omit<ServerContext, 'draft' | 'disk'>, memoize: boolean) {
+  constructor(
+    context: Omit<ServerContext, 'currentRecorder' | 'disk'>,
+    memoize: boolean,
+  ) {
     const disk = context.part.storage?.newDisk() ?? null
-    this.context = { ...context, disk, draft: () => this.recorder }
+    this.context = { ...context, disk, currentRecorder: () => this.recorder }
     this.memoize = memoize
   }
 
@@ -109,11 +111,11 @@ export class CopiedServer implements ServerModel {
     return this.captureState(this.boot(), true)
   }
 
-  /** Restores an earlier state. */
-  bring(state: CopiedState): ServerView {
+  /** Restores an earlier state, which the view then shows. */
+  viewOf(state: CopiedState): ServerView {
     if (this.currentState !== state) restoreCheckpoint(state.memory)
     this.currentState = state
-    return state.life.view
+    return state.incarnation.view
   }
 
   effectOf(state: CopiedState, event: ModelEvent): EventEffect {
@@ -129,9 +131,13 @@ export class CopiedServer implements ServerModel {
     const uninterrupted = this.effectOf(state, event)
     if (uninterrupted.crashes) return uninterrupted.crashes
     const crashes: CrashOutcome[] = []
-    for (let moment = 0; moment < Math.max(uninterrupted.moments, 1); moment += 1) {
-      for (const fractionIndex of FLUSHED_FRACTIONS.keys()) {
-        const crash = { moment, luck: fractionIndex }
+    for (
+      let writeBoundary = 0;
+      writeBoundary < Math.max(uninterrupted.writeBoundaries, 1);
+      writeBoundary += 1
+    ) {
+      for (const flushedFraction of FLUSHED_FRACTIONS) {
+        const crash = { writeBoundary, flushedFraction }
         const effect = this.execute(state, event, crash)
         const isNew = !crashes.some((other) => isSameEffect(other.effect, effect))
         if (isNew) crashes.push({ crash, effect })
@@ -148,21 +154,21 @@ export class CopiedServer implements ServerModel {
   ): EventEffect {
     const { changeDetector } = this
     const { id } = this.context
-    this.bring(state)
+    this.viewOf(state)
     this.currentState = null
     changeDetector.goOnFrom(state.seen)
     const recorder = new EffectRecorder(eventKey(event), crash)
     this.recorder = recorder
-    let incarnation = state.life
+    let incarnation = state.incarnation
     let error: unknown = null
     try {
       incarnation = this.runOrRestart(incarnation, event)
     } catch (thrown) {
       error = thrown ?? 'nothing'
     }
-    const hasRestarted = incarnation !== state.life
+    const hasRestarted = incarnation !== state.incarnation
     if (hasRestarted) changeDetector.restarted(id)
-    const { applied, moments } = recorder
+    const { applied, writeBoundaries } = recorder
     for (const entry of applied) changeDetector.applied(id, incarnation.view, entry)
     const hasChanges =
       hasRestarted ||
@@ -177,10 +183,10 @@ export class CopiedServer implements ServerModel {
       state: after,
       sent,
       applied,
-      isNews: hasChanges,
+      hasChanges,
       hasRestarted,
       error,
-      moments,
+      writeBoundaries,
       verdicts,
       crashes: null,
     }
@@ -193,7 +199,7 @@ export class CopiedServer implements ServerModel {
       return incarnation
     } catch (thrown) {
       if (!(thrown instanceof PowerFailure)) throw thrown
-      const flushedFraction = FLUSHED_FRACTIONS[this.recorder.crash?.luck ?? 0] ?? 0
+      const flushedFraction = this.recorder.crash?.flushedFraction ?? 0
       this.context.disk?.crash(() => flushedFraction)
       return this.boot()
     }
@@ -209,34 +215,36 @@ export class CopiedServer implements ServerModel {
   /** Captures the current state of the live objects. */
   private captureState(incarnation: Incarnation, isNew: boolean): ServerState {
     const { changeDetector } = this
-    const { id, ids, names } = this.context
+    const { id, ids, interner } = this.context
     changeDetector.observe(id, incarnation.view)
     const seen = changeDetector.lastSeen(id)
-    const memory = checkpoint(incarnation.all, (value) => incarnation.isConstant(value))
+    const memory = checkpoint(incarnation.mutableState, (value) =>
+      incarnation.isConstant(value),
+    )
     // Some code compares entries and similar objects by reference.
     const referenceIds: number[] = []
     const text = serializeCheckpoint(memory, (value) => {
       if (value instanceof ModelTimer)
-        return incarnation.timers.includes(value) ? `@${value.name}` : '-'
+        return incarnation.timers.includes(value) ? `@${value.internedId}` : '-'
       if (incarnation.isConstant(value)) return ''
       referenceIds.push(objectId(value))
       return cachedJson(value)
     })
     this.currentState = null
-    const stateId = names.of(`${id} ${seen.before.lastApplied} ${text}`)
+    const stateId = interner.of(`${id} ${seen.before.lastApplied} ${text}`)
     // Nothing refers to a new incarnation yet, so an identical one can stand in for it.
     const isFresh = isNew && this.recorder.sent.length === 0
     const key = `${isFresh ? '' : incarnation.number} ${stateId} ${referenceIds}`
     const cached = this.memoize ? this.states.get(key) : undefined
     if (cached) return cached
-    const peerObjects = ids.map((peer) => incarnation.heldFor(peer))
+    const peerObjects = ids.map((peer) => incarnation.peerObjects(peer))
     const timers = incarnation.timers.slice()
     const state = {
-      life: incarnation,
+      incarnation,
       timers,
       seen,
-      name: stateId,
-      held: peerObjects,
+      internedId: stateId,
+      peerObjects,
       memory,
       effects: new Map(),
     }
@@ -245,7 +253,7 @@ export class CopiedServer implements ServerModel {
   }
 
   private intern(message: ModelMessage): ModelMessage {
-    const key = `${message.name} ${message.life} ${message.held.map(objectId)}`
+    const key = `${message.internedId} ${message.callerIncarnation} ${message.peerObjects.map(objectId)}`
     const interned = this.messages.get(key) ?? message
     this.messages.set(key, interned)
     return interned
@@ -259,7 +267,7 @@ export function applyEvent(
 ): void {
   switch (event.do) {
     case 'message':
-      incarnation.take(event.what)
+      incarnation.deliver(event.what)
       return
     case 'timer':
       incarnation.timers.splice(incarnation.timers.indexOf(event.what), 1)
@@ -284,7 +292,7 @@ function isSameEffect(a: EventEffect, b: EventEffect): boolean {
 
 function eventKey({ do: kind, what }: ModelEvent): string {
   if (what === null) return kind
-  return typeof what === 'string' ? what : `@${what.name}`
+  return typeof what === 'string' ? what : `@${what.internedId}`
 }
 
 const objectIds = new WeakMap<object, number>()

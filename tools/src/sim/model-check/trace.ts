@@ -2,7 +2,7 @@
  * A model checker trace as plain, timestamped data that can be saved and played back.
  */
 
-import { FLUSHED_FRACTIONS, type ModelMessage } from './incarnation.ts'
+import type { ModelMessage } from './effects.ts'
 import type { ClusterState, Transition } from './search.ts'
 import type { ServerState } from './server-model.ts'
 import type { TimerKind } from './timing.ts'
@@ -83,9 +83,9 @@ export function buildTrace(end: ClusterState): Trace {
     now = Math.round(atMs * 10) / 10
     lastEventAt[server] = now
     tracker.send(effect.sent, now)
-    const flushedFraction = FLUSHED_FRACTIONS[crash?.luck ?? 0] ?? 0
+    const flushedFraction = crash?.flushedFraction ?? 0
     const crashField = crash && {
-      crash: { moment: crash.moment, written: flushedFraction },
+      crash: { moment: crash.writeBoundary, written: flushedFraction },
     }
     return { atMs: now, server, ...action, ...crashField }
   })
@@ -116,7 +116,7 @@ class MessageTracker {
   }
 
   take(message: ModelMessage, arrivesAgain: boolean): SentMessage {
-    const original = message.before ?? message
+    const original = message.original ?? message
     const index = this.inFlight.findIndex((sent) => sent.message === original)
     const sent = this.inFlight[index] as SentMessage
     if (!arrivesAgain) this.inFlight.splice(index, 1)

@@ -36,7 +36,7 @@ export function searchAll(part: Part, bounds: Partial<Bounds>, servers = 3) {
 export function successors(checker: ModelChecker, from: ClusterState, bounds: Bounds) {
   const next = checker.stepsFrom(from, bounds).map((step) => checker.take(from, step))
   const keys = next.map(({ after, violation }) => {
-    return violation ? `! ${violation.message}` : checker.nameOf(after)
+    return violation ? `! ${violation.message}` : checker.keyOf(after)
   })
   return { next, names: [...new Set(keys)].sort() }
 }

@@ -81,7 +81,7 @@ function comparePaths(
   while (frontier.length > 0 && successorsByKey.size < maxStates) {
     const nextFrontier: ClusterState[] = []
     for (const cluster of frontier) {
-      const key = checker.nameOf(cluster)
+      const key = checker.keyOf(cluster)
       const { next, names } = successors(checker, cluster, bounds)
       const previous = successorsByKey.get(key)
       successorsByKey.set(key, names)
@@ -123,7 +123,7 @@ function violationsUpTo(part: Part, bounds: Bounds, depth: number, isMerging: bo
       if (message && !violations.has(message)) violations.set(message, events)
     }
     frontier = next.flatMap(({ after, violation }) => {
-      const key = checker.nameOf(after)
+      const key = checker.keyOf(after)
       if (violation || (isMerging && seen.has(key))) return []
       seen.add(key)
       return [after]
