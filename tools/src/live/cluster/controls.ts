@@ -3,11 +3,11 @@ import type { ServerView } from './page-data.ts'
 
 /** Killing or restarting a server always works, and so do faults on its links. */
 export function usableControls(server: ServerView, peers: readonly ServerView[]) {
-  const { condition, status, isBlocked, standing } = server
+  const { processState, status, isBlocked, standing } = server
   const responds = status !== null
   const isMember = standing === 'member'
   return {
-    pauseOrResume: condition === 'runs' || condition === 'stands still',
+    pauseOrResume: processState === 'running' || processState === 'paused',
     // A server isolates and reconnects itself, on request.
     isolateOrReconnect: responds,
     makeLeader: isMember && responds && !isBlocked && status.role !== 'Leader',

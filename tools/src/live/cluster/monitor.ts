@@ -237,7 +237,7 @@ export class ClusterMonitor {
       id,
       address: cluster.address(id),
       pid: cluster.pid(id),
-      condition: cluster.processState(id),
+      processState: cluster.processState(id),
       ending: cluster.lastExit(id),
       isBlocked: cluster.faults.isBlocked(id),
       standing: this.membership && membershipState(this.membership, id),
@@ -250,7 +250,7 @@ export class ClusterMonitor {
   /** A poll takes a while to notice a kill or a pause. */
   private currentStatus(id: number): ServerStatus | null {
     const isResponding =
-      this.cluster.processState(id) === 'runs' && this.responds.has(id)
+      this.cluster.processState(id) === 'running' && this.responds.has(id)
     return isResponding ? (this.lastReports.get(id) ?? null) : null
   }
 
@@ -283,7 +283,7 @@ export class ClusterMonitor {
     const metricsByServer = new Map<number, string>()
     const { cluster } = this
     const scrape = async (id: number) => {
-      if (cluster.processState(id) !== 'runs') return
+      if (cluster.processState(id) !== 'running') return
       const text = await fetchText(cluster.address(id), 'GET', '/metrics')
       if (text !== null) metricsByServer.set(id, text)
     }

@@ -10,7 +10,7 @@ export interface ServerView {
   readonly id: number
   readonly address: string
   readonly pid: number | null
-  readonly condition: ProcessState
+  readonly processState: ProcessState
   /** How the process last exited, or null if it never has. */
   readonly ending: string | null
   readonly isBlocked: boolean

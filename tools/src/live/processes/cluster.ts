@@ -97,7 +97,7 @@ export class Cluster implements ClusterHandle {
   }
 
   get ids(): readonly number[] {
-    return this.allIds.filter((id) => this.processState(id) !== 'is gone')
+    return this.allIds.filter((id) => this.processState(id) !== 'removed')
   }
 
   get addresses(): readonly string[] {
@@ -116,7 +116,7 @@ export class Cluster implements ClusterHandle {
   }
 
   processState(id: number): ProcessState {
-    return this.processStates.get(id) ?? 'is down'
+    return this.processStates.get(id) ?? 'down'
   }
 
   /** How the server last exited, or null if it never has. */
@@ -145,7 +145,7 @@ export class Cluster implements ClusterHandle {
 
   /** Starts a server from its data directory, unless it is already running. */
   launch(id: number): void {
-    if (this.processState(id) !== 'is down') return
+    if (this.processState(id) !== 'down') return
     this.bugs.delete(id)
     const isFirstLaunch = !this.incarnations.has(id)
     // Namespace addresses aren't loopback, but they never leave this machine.
@@ -175,7 +175,7 @@ export class Cluster implements ClusterHandle {
       (bug) => this.reportBug(id, bug),
     )
     this.incarnations.set(id, incarnation)
-    this.processStates.set(id, 'runs')
+    this.processStates.set(id, 'running')
     void incarnation.exited.then((exitStatus) =>
       this.onExit(id, incarnation, exitStatus),
     )
@@ -194,15 +194,15 @@ export class Cluster implements ClusterHandle {
   }
 
   pause(id: number): void {
-    if (this.processState(id) !== 'runs') return
-    this.processStates.set(id, 'stands still')
+    if (this.processState(id) !== 'running') return
+    this.processStates.set(id, 'paused')
     this.incarnations.get(id)?.pause()
     this.logFault(`pause server ${id} (SIGSTOP)`, { kind: 'pause', peer: id })
   }
 
   resume(id: number): void {
-    if (this.processState(id) !== 'stands still') return
-    this.processStates.set(id, 'runs')
+    if (this.processState(id) !== 'paused') return
+    this.processStates.set(id, 'running')
     this.incarnations.get(id)?.resume()
     this.logFault(`resume server ${id} (SIGCONT)`, { kind: 'resume', peer: id })
   }
@@ -220,7 +220,7 @@ export class Cluster implements ClusterHandle {
 
   /** Null if the server doesn't respond. */
   async status(id: number): Promise<ServerStatus | null> {
-    if (this.processState(id) !== 'runs') return null
+    if (this.processState(id) !== 'running') return null
     const status = await fetchStatus(this.address(id))
     if (!status) return null
     const { members, removed = [], commitIndex, log } = status
@@ -283,8 +283,8 @@ export class Cluster implements ClusterHandle {
   markRemoved(ids: readonly number[]): void {
     for (const id of ids) this.removedIds.add(id)
     for (const id of this.removedIds) {
-      if (!this.lastExits.has(id) || this.processState(id) !== 'is down') continue
-      this.processStates.set(id, 'is gone')
+      if (!this.lastExits.has(id) || this.processState(id) !== 'down') continue
+      this.processStates.set(id, 'removed')
       const text = `server ${id} was removed and has exited (${this.lastExit(id)})`
       this.logFault(text, { kind: 'removed', peer: id })
     }
@@ -336,7 +336,7 @@ export class Cluster implements ClusterHandle {
 
   private streamLog(id: number): Promise<void> {
     const { signal } = this.closeController
-    const mayRestart = () => this.processState(id) !== 'is gone'
+    const mayRestart = () => this.processState(id) !== 'removed'
     const onLine = (bytes: Buffer) => this.merger.add(`server ${id}`, bytes, now())
     return followServerLog(this.address(id), onLine, { signal, mayRestart })
   }
@@ -349,7 +349,7 @@ export class Cluster implements ClusterHandle {
     const { code, signal } = exitStatus
     const exitReason = signal ?? `exit code ${code}`
     this.lastExits.set(id, exitReason)
-    if (this.incarnations.get(id) === incarnation) this.processStates.set(id, 'is down')
+    if (this.incarnations.get(id) === incarnation) this.processStates.set(id, 'down')
     if (this.closeController.signal.aborted) return
     this.faults.endBlock(id)
     this.markRemoved([])
@@ -371,7 +371,7 @@ export class Cluster implements ClusterHandle {
   }
 
   private hasExited(id: number): boolean {
-    return this.processState(id) === 'is down' || this.processState(id) === 'is gone'
+    return this.processState(id) === 'down' || this.processState(id) === 'removed'
   }
 }
 

@@ -27,7 +27,7 @@ export class FaultInjector {
   async block(id: number): Promise<boolean> {
     const { cluster } = this
     if (this.blockedIds.has(id)) return true
-    if (cluster.processState(id) === 'is down') return false
+    if (cluster.processState(id) === 'down') return false
     // Record it first: even if the response is lost, the server may need unblocking.
     this.blockedIds.add(id)
     cluster.logFault(`isolate server ${id}`, { kind: 'disconnect', peer: id })

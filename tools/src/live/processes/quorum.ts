@@ -17,7 +17,7 @@ export interface Observation {
 /** The members, as seen from one server. */
 interface Reach {
   readonly members: readonly number[]
-  /** Those that can answer its requests, which may include the server itself. */
+  /** Those that can reply to its requests, which may include the server itself. */
   readonly available: readonly number[]
 }
 

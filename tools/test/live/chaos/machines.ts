@@ -65,7 +65,7 @@ async function observe(): Promise<number> {
     const options = { method: 'PUT', body: value } as const
     const urls = cluster.ids.map((id) => `http://${cluster.address(id)}/kv/key`)
     await Promise.all(urls.map((url) => request(url, options).catch(() => {})))
-    return cluster.processState(victim) === 'is down' || null
+    return cluster.processState(victim) === 'down' || null
   }
   observed.exitsOnFullDisk = await pollUntil(() => put('x'.repeat(8_192)))
   cluster.faults.freeDisk(victim)

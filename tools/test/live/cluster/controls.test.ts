@@ -4,7 +4,7 @@ import type { ServerView } from '../../../src/live/cluster/page-data.ts'
 import type { ServerStatus } from '../../../src/live/processes/server-state.ts'
 
 const FOLLOWER = {
-  condition: 'runs',
+  processState: 'running',
   isBlocked: false,
   standing: 'member',
   status: { role: 'Follower' },
@@ -23,12 +23,12 @@ test.each<[string, Partial<ServerView>, string[]]>([
   ['a starting server', { status: null }, ['isolateOrReconnect', 'makeLeader']],
   [
     'a paused server',
-    { condition: 'stands still', status: null },
+    { processState: 'paused', status: null },
     ['isolateOrReconnect', 'makeLeader'],
   ],
   [
     'a dead server',
-    { condition: 'is down', status: null },
+    { processState: 'down', status: null },
     ['pauseOrResume', 'isolateOrReconnect', 'makeLeader'],
   ],
 ])('%s offers only the controls that can work', (_name, state, expected) => {

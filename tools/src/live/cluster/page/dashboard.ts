@@ -69,7 +69,9 @@ export class Dashboard {
     const { part, servers, quorum, seconds, isChaos, hasMembers, isLearnerCode } =
       clusterState
     this.element.classList.remove('offline')
-    const activeServers = servers.filter(({ condition }) => condition !== 'is gone')
+    const activeServers = servers.filter(
+      ({ processState }) => processState !== 'removed',
+    )
     const ids = activeServers.map(({ id }) => id)
     const code = `${isLearnerCode ? 'your' : 'our'} ${part}`
     this.title.textContent = `${countWithNoun(activeServers.length, 'server')} of ${code}`
@@ -171,10 +173,10 @@ function renderQuorumStatus(quorum: ClusterView['quorum']): (HTMLElement | strin
 }
 
 function suggest(servers: readonly ServerView[]): string {
-  const down = servers.find(({ condition }) => condition === 'is down')
+  const down = servers.find(({ processState }) => processState === 'down')
   if (down) return `restart server ${down.id}, and watch it catch up.`
-  const hasFault = ({ condition, isBlocked, cutTo, slowTo }: ServerView) =>
-    condition === 'stands still' || isBlocked || cutTo.length + slowTo.length > 0
+  const hasFault = ({ processState, isBlocked, cutTo, slowTo }: ServerView) =>
+    processState === 'paused' || isBlocked || cutTo.length + slowTo.length > 0
   if (servers.some(hasFault)) return 'send a put, then heal all faults and get its key.'
   return 'send a put, kill the leader, and then get the same key.'
 }

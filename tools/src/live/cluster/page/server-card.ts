@@ -43,13 +43,13 @@ export class ServerCard {
     const server = id
     this.killButton = button('', () =>
       act({
-        act: this.latestView?.condition === 'is down' ? 'restart' : 'kill',
+        act: this.latestView?.processState === 'down' ? 'restart' : 'kill',
         server,
       }),
     )
     this.pauseButton = button('', () =>
       act({
-        act: this.latestView?.condition === 'stands still' ? 'continue' : 'stop',
+        act: this.latestView?.processState === 'paused' ? 'continue' : 'stop',
         server,
       }),
     )
@@ -90,12 +90,12 @@ export class ServerCard {
   /** @param isStalled whether it thinks it leads, but no quorum follows it. */
   show(server: ServerView, peers: readonly ServerView[], isStalled: boolean): void {
     this.latestView = server
-    const { condition, status, isBlocked, address, pid, standing } = server
-    const isDown = condition === 'is down' || condition === 'is gone'
+    const { processState, status, isBlocked, address, pid, standing } = server
+    const isDown = processState === 'down' || processState === 'removed'
     const role = isDown ? 'Dead' : (status?.role ?? 'Unknown')
     this.element.className = `card role-${role.toLowerCase()}`
-    this.element.dataset.condition = isBlocked ? 'cut off' : condition
-    this.badge.textContent = condition === 'is down' ? '†' : (ROLE_LETTERS[role] ?? '·')
+    this.element.dataset.condition = isBlocked ? 'cut off' : processState
+    this.badge.textContent = processState === 'down' ? '†' : (ROLE_LETTERS[role] ?? '·')
     this.stateLabel.textContent = describeState(server, isStalled)
     this.showMembership(standing)
     this.addressLabel.textContent = `${address}${pid === null ? '' : ` · pid ${pid}`}`
@@ -105,7 +105,7 @@ export class ServerCard {
       definitionPair('applied', status?.lastApplied),
     )
     setLabel(this.killButton, isDown ? 'Restart' : 'Kill −9')
-    setLabel(this.pauseButton, condition === 'stands still' ? 'Resume' : 'Pause')
+    setLabel(this.pauseButton, processState === 'paused' ? 'Resume' : 'Pause')
     setLabel(this.isolateButton, isBlocked ? 'Reconnect' : 'Disconnect')
     const usable = usableControls(server, peers)
     this.pauseButton.disabled = !usable.pauseOrResume
@@ -202,12 +202,12 @@ class LinkRow {
 }
 
 function describeState(
-  { condition, ending, status }: ServerView,
+  { processState, ending, status }: ServerView,
   isStalled: boolean,
 ): string {
-  if (condition === 'is gone') return `exited (${ending})`
-  if (condition === 'is down') return 'is down'
-  if (condition === 'stands still') return 'is paused'
+  if (processState === 'removed') return `exited (${ending})`
+  if (processState === 'down') return 'is down'
+  if (processState === 'paused') return 'is paused'
   if (!status) return 'is starting'
   const { role, term, blocked } = status
   const problem = blocked ? ', disconnected' : isStalled ? ', no quorum' : ''
