@@ -1,19 +1,38 @@
-/** Finds edits that can't take effect, because the page passes in its own timing. */
+/**
+ * The playground slows the cluster down so that people can watch it, by passing each
+ * server its own timing (sim/timing.ts). That overrides the defaults in raft.ts, so an
+ * edit to one of them changes nothing. This finds such edits, for the page to point out.
+ */
+import { typescriptLanguage } from '@codemirror/lang-javascript'
 
-/** The constants in raft.ts that the fields of `TIMING` replace. */
-const REPLACED_CONSTANTS = ['DEFAULT_TIMING', 'LEASE_PROMISE_MS']
+const OVERRIDDEN_CONSTANTS = ['DEFAULT_TIMING', 'LEASE_PROMISE_MS']
 
-/** @returns the names of the replaced constants whose values differ. */
+/** Tokens that a formatter or a remark may add without changing a value. */
+const IGNORED_TOKENS = new Set([',', ';', 'LineComment', 'BlockComment'])
+
+/** The names of the overridden constants whose values differ in two versions of raft.ts. */
 export function ignoredEdits(original: string, edited: string): string[] {
-  return REPLACED_CONSTANTS.filter((name) => {
-    const value = valueIn(original, name)
-    return value !== undefined && value !== valueIn(edited, name)
-  })
+  const [before, after] = [topLevelValues(original), topLevelValues(edited)]
+  return OVERRIDDEN_CONSTANTS.filter(
+    (name) => before.has(name) && before.get(name) !== after.get(name),
+  )
 }
 
-/** The initializer, without its layout or comments. */
-function valueIn(source: string, name: string): string | undefined {
-  const code = source.replace(/\/\/.*|\/\*[\s\S]*?\*\//g, '')
-  const declaration = new RegExp(String.raw`\b${name}\b[^=\n]*=\s*(\{[^}]*\}|.*)`)
-  return declaration.exec(code)?.[1]?.replace(/[\s;]|,(?=\s*[}\]])/g, '')
+/** Maps the name of each top-level variable to the tokens after its `=`. */
+function topLevelValues(source: string): Map<string, string> {
+  const { topNode } = typescriptLanguage.parser.parse(source)
+  const exported = topNode.getChildren('ExportDeclaration')
+  const values = new Map<string, string>()
+  for (const parent of [topNode, ...exported]) {
+    for (const declaration of parent.getChildren('VariableDeclaration')) {
+      const tokens: string[] = []
+      declaration.cursor().iterate(({ node, name, from, to }) => {
+        const isToken = node.firstChild === null
+        if (isToken && !IGNORED_TOKENS.has(name)) tokens.push(source.slice(from, to))
+      })
+      const [_keyword, name = ''] = tokens
+      values.set(name, tokens.slice(tokens.indexOf('=') + 1).join(' '))
+    }
+  }
+  return values
 }
