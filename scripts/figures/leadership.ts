@@ -72,9 +72,9 @@ function rejoin(top: number, hasPreVote: boolean): string[] {
 
 function checkQuorum(): string[] {
   const [leaderY, followerY] = [56, 150]
-  const heartbeat = (x: number, isAnswered: boolean) => [
+  const heartbeat = (x: number, isAcknowledged: boolean) => [
     straightArrow(x, leaderY + 32, x + 14, followerY - 2),
-    isAnswered
+    isAcknowledged
       ? straightArrow(x + 18, followerY, x + 32, leaderY + 34)
       : path(
           `M ${x + 18} ${followerY} l 6 -26 m -5 -10 l 10 10 m 0 -10 l -10 10`,

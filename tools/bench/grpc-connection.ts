@@ -17,8 +17,8 @@ const INITIAL_WINDOW_SETTING = '\0\x04'
 const THEIR_WINDOW = 65_535
 const OUR_WINDOW = 2 ** 30
 /**
- * etcd pings again as soon as it has an answer, to size its window. A ping for each call
- * would cost a lone client over half as much again, so we answer late.
+ * etcd pings again as soon as it has a reply, to size its window. A ping for each call
+ * would cost a lone client over half as much again, so we reply late.
  */
 const PING_DELAY_MS = 100
 /** In HPACK (RFC 7541): POST and http, and the last four headers that were spelled out. */

@@ -205,7 +205,7 @@ async function measureLoad(
       const before = await cpuSeconds(client.cluster)
       const report = await client.run()
       const cpuUs = ((await cpuSeconds(client.cluster)) - before) * 1e6
-      return { ...report, serverCpuUs: cpuUs / (report.askedPerSecond * load.seconds) }
+      return { ...report, serverCpuUs: cpuUs / (report.sentPerSecond * load.seconds) }
     })
     for (const [i, { name }] of clusters.entries()) {
       const reports = rounds[i] ?? []

@@ -29,7 +29,7 @@ export interface LoadReport extends Latencies {
   /** Successful responses. */
   readonly perSecond: number
   /** All requests sent. */
-  readonly askedPerSecond: number
+  readonly sentPerSecond: number
   /** Responses with a status other than 200. */
   readonly failures: number
   /** The CPU time that this process spent on each request, in µs. */
@@ -123,7 +123,7 @@ async function run(config: LoadConfig): Promise<LoadReport> {
   return {
     perSecond: (timesMs.length * 1000) / tookMs,
     ...latencies(timesMs),
-    askedPerSecond: (sentCount * 1000) / durationMs,
+    sentPerSecond: (sentCount * 1000) / durationMs,
     failures: responseCount - timesMs.length,
     clientCpuUs: (user + system) / sentCount,
     statuses,

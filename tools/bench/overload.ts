@@ -145,7 +145,7 @@ Examples:
         ],
         ...results.map((result) => [
           result.name,
-          formatInteger(result.askedPerSecond),
+          formatInteger(result.sentPerSecond),
           formatInteger(result.perSecond),
           (result.perSecond / baseline).toFixed(2),
           ...[STATUS_REJECTED, STATUS_REDIRECTED, STATUS_UNKNOWN].map((status) =>

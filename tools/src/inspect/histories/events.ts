@@ -15,11 +15,11 @@ export interface HistoryEvent extends Pick<Operation, 'args' | 'specification'> 
   readonly key: string
   readonly value: unknown
   readonly condition: Condition | null
-  readonly answer: OperationResponse
+  readonly response: OperationResponse
   /**
-   * Set when a stale read returns. `life` identifies the server incarnation, if known.
+   * Set when a stale read returns. `incarnation` identifies the server incarnation, if known.
    */
-  readonly stale?: { readonly life: string | null } | null
+  readonly stale?: { readonly incarnation: string | null } | null
   /** In ms, if known. The checker relies only on the order of events. */
   readonly time?: number | undefined
 }
@@ -38,7 +38,7 @@ export class HistoryBuilder {
 
   /** @throws HistoryError if the event is inconsistent with the earlier ones. */
   add(event: HistoryEvent, client?: number): void {
-    const { type, process, f, key, answer, stale } = event
+    const { type, process, f, key, response, stale } = event
     this.eventCount += 1
     this.times.push(event.time)
     const invocation = this.pending.get(process)
@@ -66,8 +66,14 @@ export class HistoryBuilder {
     const returnedAt = this.eventCount
     if (type === 'info') this.addUnknown(invocation)
     else if (type === 'fail') this.ignoredOps.push({ ...invocation, returnedAt })
-    else if (!stale) this.operations.push({ ...invocation, returnedAt, answer })
-    else this.staleReads.push({ ...invocation, returnedAt, answer, life: stale.life })
+    else if (!stale) this.operations.push({ ...invocation, returnedAt, response })
+    else
+      this.staleReads.push({
+        ...invocation,
+        returnedAt,
+        response,
+        incarnation: stale.incarnation,
+      })
   }
 
   finish(initial: unknown): History {
@@ -97,7 +103,7 @@ function pendingOperation(event: HistoryEvent, invokedAt: number): Operation {
     condition,
     invokedAt,
     returnedAt,
-    answer: null,
+    response: null,
   }
   return args || specification ? { ...operation, args, specification } : operation
 }

@@ -67,8 +67,8 @@ function formatOperationAt({ operations }: HistoryCheckResult, index: number): s
 }
 
 function formatOperation(operation: Operation): string {
-  const { answer } = operation
-  return `${formatRequest(operation)} → ${answer ? JSON.stringify(answer.result ?? answer) : 'unknown'}`
+  const { response } = operation
+  return `${formatRequest(operation)} → ${response ? JSON.stringify(response.result ?? response) : 'unknown'}`
 }
 
 export function formatRequest(operation: Operation): string {

@@ -64,7 +64,7 @@ function wrongResponse(result: HistoryCheckResult): Operation | undefined {
 /** Compares only the values, so a search has to confirm it. */
 function mayHaveSeen(read: Operation, write: Operation): boolean {
   if (isReadOnly(write)) return false
-  const items = read.f === 'list' ? (read.answer?.value as readonly ListItem[]) : null
+  const items = read.f === 'list' ? (read.response?.value as readonly ListItem[]) : null
   const seen = items
     ? (items.find(([key]) => key === write.key)?.[1] ?? null)
     : observedValue(read)

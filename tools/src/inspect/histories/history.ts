@@ -69,7 +69,7 @@ export interface Operation {
    */
   readonly returnedAt: number
   /** Null when the outcome is unknown. */
-  readonly answer: OperationResponse | null
+  readonly response: OperationResponse | null
 }
 
 /** A read of one server's applied state, which may lag behind the leader's. */
@@ -77,7 +77,7 @@ export interface StaleRead extends Operation {
   /**
    * The responding server and its incarnation, as `server.incarnation`; null if unknown.
    */
-  readonly life: string | null
+  readonly incarnation: string | null
 }
 
 export interface History {

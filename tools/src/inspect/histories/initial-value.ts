@@ -52,6 +52,6 @@ export function suggestInitial(
   return [...candidates].slice(0, MAX_CANDIDATES).find(isLinearizableWith) ?? null
 }
 
-function observedValue({ f, value, answer }: Operation): unknown {
-  return f === 'cas' && answer?.held && isPair(value) ? value[0] : answer?.value
+function observedValue({ f, value, response }: Operation): unknown {
+  return f === 'cas' && response?.held && isPair(value) ? value[0] : response?.value
 }

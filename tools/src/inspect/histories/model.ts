@@ -33,18 +33,19 @@ export const registerModel: Model<unknown> = {
   name: 'register',
   operations: ['read', 'write', 'cas'],
   initial: (value) => value ?? null,
-  step(state, { f, value, answer }) {
-    if (!matchesIfReported(answer?.previous, state)) return undefined
-    if (f === 'write') return answer?.held === false ? state : value
+  step(state, { f, value, response }) {
+    if (!matchesIfReported(response?.previous, state)) return undefined
+    if (f === 'write') return response?.held === false ? state : value
     if (f === 'read')
-      return answer === null || isSame(answer.value, state) ? state : undefined
-    if (!isCasConsistent(value, answer, state)) return undefined
-    return answer?.held === false ? state : (value as unknown[])[1]
+      return response === null || isSame(response.value, state) ? state : undefined
+    if (!isCasConsistent(value, response, state)) return undefined
+    return response?.held === false ? state : (value as unknown[])[1]
   },
   textOf: (state) => JSON.stringify(state),
   tell: (state) => (state === null ? 'nothing' : JSON.stringify(state)),
   mayLead(_write, after, completed, pendingOps) {
-    if (completed.f === 'write' && completed.answer?.previous === undefined) return false
+    if (completed.f === 'write' && completed.response?.previous === undefined)
+      return false
     const pendingSwaps = pendingOps.filter(({ f }) => f === 'cas')
     return [completed, ...pendingSwaps].some(
       (next) => registerModel.step(after, next) !== undefined,
@@ -94,25 +95,27 @@ export const keyValueModel = (knownVersions: ReadonlySet<unknown>): Model<KeySta
     above: Number.NEGATIVE_INFINITY,
   }),
   step(before, operation) {
-    const { f, value, condition, answer } = operation
-    if (f === 'cas' && !isCasConsistent(value, answer, before.value)) return undefined
+    const { f, value, condition, response } = operation
+    if (f === 'cas' && !isCasConsistent(value, response, before.value)) return undefined
     const keyState = condition
-      ? applyCondition(before, condition, answer, knownVersions)
+      ? applyCondition(before, condition, response, knownVersions)
       : before
     if (keyState === undefined) return undefined
-    if (answer?.held === false) return keyState
-    if (f === 'get') return answer ? afterGet(keyState, answer, knownVersions) : keyState
-    if (answer && !matchesIfReported(answer.previous, keyState.value)) return undefined
-    const version = answer?.version ?? Number.POSITIVE_INFINITY
+    if (response?.held === false) return keyState
+    if (f === 'get')
+      return response ? afterGet(keyState, response, knownVersions) : keyState
+    if (response && !matchesIfReported(response.previous, keyState.value))
+      return undefined
+    const version = response?.version ?? Number.POSITIVE_INFINITY
     if (version <= (keyState.version ?? keyState.above)) return undefined
     return afterWrite(keyState, operation)
   },
   textOf: ({ value, version, above }) =>
     `${version ?? `>${above}`}:${JSON.stringify(value)}`,
   tell: ({ value }) => (value === null ? 'nothing' : JSON.stringify(value)),
-  mayLead(_write, after, { f, condition, answer }, pendingOps) {
+  mayLead(_write, after, { f, condition, response }, pendingOps) {
     if (f === 'cas' || pendingOps.some((other) => other.f === 'cas')) return true
-    const { value: readValue, previous, version, held } = answer ?? {}
+    const { value: readValue, previous, version, held } = response ?? {}
     const isAbsent = after.value === null
     // This delete may be what lets another pending write meet its condition.
     const requiresAbsence = ({ condition }: Operation) =>
@@ -154,17 +157,17 @@ export function acknowledgedVersions(
 /** The version that a successful write reported; null if it may not have written. */
 export function writtenVersion(operation: Operation): number | null {
   if (isReadOnly(operation) || operation.specification) return null
-  return operation.answer?.version ?? null
+  return operation.response?.version ?? null
 }
 
 /** Whether an operation is a read, or a write whose condition failed. */
 export function isReadOnly({
   f,
-  answer,
+  response,
   specification,
-}: Pick<Operation, 'f' | 'answer' | 'specification'>): boolean {
+}: Pick<Operation, 'f' | 'response' | 'specification'>): boolean {
   if (specification) return false
-  return f === 'get' || f === 'read' || f === 'list' || answer?.held === false
+  return f === 'get' || f === 'read' || f === 'list' || response?.held === false
 }
 
 /** Refines the state using the condition's result; undefined if they contradict. */
@@ -218,8 +221,8 @@ function pinVersion(version: number, { value, above }: KeyState): KeyState | und
   return version > above ? { value, version, above: 0 } : undefined
 }
 
-function afterWrite(keyState: KeyState, { f, value, answer }: Operation): KeyState {
-  const version = answer?.version ?? null
+function afterWrite(keyState: KeyState, { f, value, response }: Operation): KeyState {
+  const version = response?.version ?? null
   const above = version === null ? (keyState.version ?? keyState.above) : 0
   if (f === 'delete') return { value: null, version, above }
   if (f === 'cas') return { value: (value as unknown[])[1], version, above }
@@ -288,8 +291,8 @@ function afterList<State>(
   state: StoreState<State>,
   list: Operation,
 ): StoreState<State> | undefined {
-  const { key: prefix, value: requestedLimit, answer } = list
-  if (answer?.value === undefined) return state
+  const { key: prefix, value: requestedLimit, response } = list
+  if (response?.value === undefined) return state
   const present = [...state]
     .filter(
       ([key, keyState]) =>
@@ -297,7 +300,7 @@ function afterList<State>(
     )
     .sort(([a], [b]) => (a < b ? -1 : 1))
   const limit = typeof requestedLimit === 'number' ? requestedLimit : present.length
-  const pairs = answer.value as readonly ListItem[]
+  const pairs = response.value as readonly ListItem[]
   if (pairs.length !== Math.min(present.length, limit)) return undefined
   const after = new Map(state)
   for (const [i, [key, value, version]] of pairs.entries()) {
@@ -307,7 +310,7 @@ function afterList<State>(
       f: 'get',
       key,
       value: null,
-      answer: { value, version },
+      response: { value, version },
     }
     const keyState = expectedKey === key ? model.step(before, getOperation) : undefined
     if (keyState === undefined) return undefined

@@ -164,15 +164,16 @@ function replaySteps(
   })
 }
 
-/** Operations outside the linearization: not done, unanswered reads, and stale reads. */
+/** Operations outside the linearization: not done, reads with no response, and stale reads. */
 function unorderedOperations(
   { others, staleReads }: History,
   { key, fault }: HistoryCheckResult,
 ): Operation[] {
   const matchesKey = (operation: Operation) => key === null || operation.key === key
-  const incarnation = fault && 'life' in fault.operation ? fault.operation.life : null
+  const incarnation =
+    fault && 'incarnation' in fault.operation ? fault.operation.incarnation : null
   const matchesIncarnation = (read: StaleRead) =>
-    incarnation !== null && read.life === incarnation
+    incarnation !== null && read.incarnation === incarnation
   return [
     ...others.filter(matchesKey),
     ...staleReads.filter((read) => matchesIncarnation(read) || matchesKey(read)),
@@ -229,11 +230,11 @@ function toBar(
   lanes: readonly string[],
   { times, others }: History,
 ): OperationBar {
-  const { process, invokedAt, returnedAt, answer } = operation
+  const { process, invokedAt, returnedAt, response } = operation
   const isPending = returnedAt === Number.POSITIVE_INFINITY
   const isNotDone = !isPending && others.includes(operation)
   const outcome =
-    'life' in operation
+    'incarnation' in operation
       ? 'stale'
       : isNotDone
         ? 'not done'
@@ -247,7 +248,7 @@ function toBar(
     told:
       outcome === 'not done'
         ? 'not done'
-        : describeResponse(operation, answer, BAR_VALUE_LENGTH),
+        : describeResponse(operation, response, BAR_VALUE_LENGTH),
     detail: describeInFull(operation, outcome),
     outcome,
     from: invokedAt,
@@ -300,21 +301,21 @@ function describeResponse(
 }
 
 function describeInFull(operation: Operation | StaleRead, outcome: Outcome): string {
-  const { answer } = operation
+  const { response } = operation
   const request = describeRequest(operation, null, DETAIL_VALUE_LENGTH)
   const heading = `${callerName(operation)}: ${request}`
   if (outcome === 'not done') return `${heading}. It was definitely not done.`
   if (outcome === 'unknown') return `${heading}. Its outcome is unknown.`
-  const { version, previous } = answer ?? {}
+  const { version, previous } = response ?? {}
   const facts = [
-    describeResponse(operation, answer, DETAIL_VALUE_LENGTH),
+    describeResponse(operation, response, DETAIL_VALUE_LENGTH),
     ...(version == null ? [] : [`version ${version}`]),
     ...(previous === undefined
       ? []
       : [`previous value ${formatValue(previous, DETAIL_VALUE_LENGTH)}`]),
   ]
   const [server, incarnation] =
-    'life' in operation ? (operation.life?.split('.') ?? []) : []
+    'incarnation' in operation ? (operation.incarnation?.split('.') ?? []) : []
   const serverNote =
     server === undefined ? '' : `, from server ${server} (incarnation ${incarnation})`
   return `${heading} → ${facts.join(', ')}${outcome === 'stale' ? `, stale${serverNote}` : ''}`

@@ -33,8 +33,8 @@ export function isPlainKey(operations: readonly Operation[], initial: unknown): 
     !hasAppends || typeof (value ?? '') === 'string'
   return (
     isPlainValue(initial) &&
-    operations.every(({ f, value, condition, answer, specification }) => {
-      const { held, version, previous, value: result } = answer ?? {}
+    operations.every(({ f, value, condition, response, specification }) => {
+      const { held, version, previous, value: result } = response ?? {}
       if (f === 'cas' || condition !== null || specification) return false
       if (held === false || version !== undefined || previous !== undefined) return false
       if (f === 'get' || f === 'read')
@@ -60,7 +60,7 @@ export class PrefixModel implements Model<Prefix>, Shortcuts<Prefix> {
   constructor(operations: readonly Operation[], initial: unknown, horizon: number) {
     for (const provenance of traceReads(operations, initial, horizon)) {
       const { read, bases, appends, isOnlySpelling } = provenance
-      this.textsByRead.set(read, encodeValue(read.answer?.value))
+      this.textsByRead.set(read, encodeValue(read.response?.value))
       for (const write of bases) this.visibleWrites.add(write)
       const isPlanned = read.returnedAt < horizon
       for (const group of appends) {

@@ -47,7 +47,7 @@ function withoutFutileSwaps(
   const reachable = new Set([toJson(initial)])
   const pendingSwaps: Operation[] = []
   for (const write of operations) {
-    if (write.f === 'cas' && write.answer === null) pendingSwaps.push(write)
+    if (write.f === 'cas' && write.response === null) pendingSwaps.push(write)
     else if (!isReadOnly(write)) reachable.add(toJson(writtenValue(write)))
   }
   const swapsByExpected = groupBy(pendingSwaps, ({ value }) =>
@@ -172,10 +172,10 @@ function decompose(
 }
 
 /** The value that an operation found in its key, if the response reveals it. */
-export function observedValue({ f, value, answer }: Operation): unknown {
-  if (answer === null || answer.held === false || f === 'list') return undefined
+export function observedValue({ f, value, response }: Operation): unknown {
+  if (response === null || response.held === false || f === 'list') return undefined
   if (f === 'cas') return (value as unknown[])[0]
-  return isReadOnly({ f, answer }) ? answer.value : answer.previous
+  return isReadOnly({ f, response }) ? response.value : response.previous
 }
 
 export function writtenValue({ f, value }: Write): unknown {

@@ -24,9 +24,9 @@ export interface HistoryRow extends Pick<Operation, 'args' | 'specification'> {
   readonly previous?: unknown
   /** The whole response, for a specification to check. */
   readonly result?: unknown
-  /** Marks a stale read, which one server answers from its applied state. */
+  /** Marks a stale read, which one server serves from its applied state. */
   readonly stale?: true | undefined
-  /** The server that answered a stale read, and its incarnation. */
+  /** The server that served a stale read, and its incarnation. */
   readonly server?: number | undefined
   readonly life?: number | undefined
 }
@@ -55,8 +55,10 @@ export function rowToEvent(row: HistoryRow): HistoryEvent {
     condition: row.if ?? null,
     args,
     specification,
-    stale: stale ? { life: life === undefined ? null : `${server}.${life}` } : null,
-    answer: type === 'invoke' ? NO_RESPONSE : rowToResponse(row),
+    stale: stale
+      ? { incarnation: life === undefined ? null : `${server}.${life}` }
+      : null,
+    response: type === 'invoke' ? NO_RESPONSE : rowToResponse(row),
   }
 }
 

@@ -288,12 +288,12 @@ function hasUnobservedVersions(operations: readonly Operation[]): boolean {
   const versionKey = (key: string, version: unknown) => `${version} of ${key}`
   const observed = new Set(
     operations
-      .filter(({ answer }) => answer?.held !== false)
-      .map(({ key, answer }) => versionKey(key, answer?.version)),
+      .filter(({ response }) => response?.held !== false)
+      .map(({ key, response }) => versionKey(key, response?.version)),
   )
   return operations.some(
-    ({ key, answer, condition }) =>
-      answer === null &&
+    ({ key, response, condition }) =>
+      response === null &&
       condition !== null &&
       'version' in condition &&
       !observed.has(versionKey(key, condition.version)),

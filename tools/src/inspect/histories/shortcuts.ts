@@ -51,7 +51,8 @@ export function searchEasyKey(
 ): LinearizationResult | null {
   // The shortcuts pay off on appends at once, since they don't store each long value.
   if (operations.some(({ f }) => f === 'append')) return null
-  if (operations.filter(({ answer }) => !answer).length > MAX_EASY_PENDING) return null
+  if (operations.filter(({ response }) => !response).length > MAX_EASY_PENDING)
+    return null
   const result = searchLinearization(model, initial, operations, limits, {
     isHarmless: shortcutsOf(model).isHarmless,
     givesUp: (steps, depth) =>
@@ -72,7 +73,7 @@ export function searchAny(
   // With a specification, any sequence of pending operations might explain a response.
   // There are very many, and the one that does is usually short.
   if (operations.some(isSpecified)) {
-    const pendingCount = operations.filter(({ answer }) => !answer).length
+    const pendingCount = operations.filter(({ response }) => !response).length
     for (let limit = 1; limit < Math.min(pendingCount, MAX_SHORT_SEQUENCE); limit += 1) {
       const result = search({ ...shortcutsOf(model), maxPendingInARow: limit })
       if (result.verdict === 'linearizable') return result
@@ -132,7 +133,7 @@ function shortcutsOf<State>(model: Model<State>): Shortcuts<State> {
 }
 
 /** A pending operation behaves like one that succeeded and reported nothing else. */
-function signatureOf({ f, key, value, condition, args, answer }: Operation): string {
-  const response = { ...answer, held: answer?.held ?? true }
-  return JSON.stringify({ f, key, value, condition, args, response })
+function signatureOf({ f, key, value, condition, args, response }: Operation): string {
+  const outcome = { ...response, held: response?.held ?? true }
+  return JSON.stringify({ f, key, value, condition, args, outcome })
 }

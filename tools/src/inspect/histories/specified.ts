@@ -44,7 +44,7 @@ export function specifiedKeyModel(operations: readonly Operation[]): Model<KeySt
       if (!pendingOps.some(isSpecified))
         return model.mayLead(write, after, completed, pendingOps)
       // Pending operations could produce any value, but not another write's version.
-      return !(isReadOnly(completed) && knownVersions.has(completed.answer?.version))
+      return !(isReadOnly(completed) && knownVersions.has(completed.response?.version))
     },
   }
 }
@@ -103,7 +103,7 @@ export function replayOrder(order: readonly Operation[]): {
     correctResult(operation) {
       if (!isSpecified(operation) || operation.condition) return null
       const { result } = runSpecification(operation, states)
-      return isSameResult(result, operation.answer?.result)
+      return isSameResult(result, operation.response?.result)
         ? null
         : JSON.stringify(result)
     },
@@ -155,21 +155,23 @@ function statesAfter(
   states: States,
   model: Model<KeyState>,
 ): Map<string, KeyState> | undefined {
-  const { key, condition, answer } = operation
+  const { key, condition, response } = operation
   const step = (state: KeyState, fields: Partial<Operation>) =>
-    model.step(state, { ...operation, f: 'get', answer: null, ...fields })
-  const { held, version } = answer ?? {}
+    model.step(state, { ...operation, f: 'get', response: null, ...fields })
+  const { held, version } = response ?? {}
   const unmet =
-    condition && held === false && step(states.get(key), { answer: { held, version } })
+    condition && held === false && step(states.get(key), { response: { held, version } })
   if (unmet) return new Map([[key, unmet]])
   const met = step(states.get(key), {})
   if (!met) return undefined
   const { writes, result, usesOtherKeys } = runSpecification(operation, states)
-  if (answer && !isSameResult(result, answer.result)) return undefined
+  if (response && !isSameResult(result, response.result)) return undefined
   const isNewVersion = held === true && writes.size > 0
   // Any other version is one that it read, but we can't always tell from which key.
   const isOwnVersion = !isNewVersion && !usesOtherKeys
-  const before = isOwnVersion ? step(met, { condition: null, answer: { version } }) : met
+  const before = isOwnVersion
+    ? step(met, { condition: null, response: { version } })
+    : met
   if (!before) return undefined
   const after = new Map([[key, before]])
   for (const [written, value] of writes) {
@@ -177,7 +179,7 @@ function statesAfter(
       f: value === undefined ? 'delete' : 'put',
       value,
       condition: null,
-      answer: isNewVersion ? { version } : null,
+      response: isNewVersion ? { version } : null,
     })
     if (!state) return undefined
     after.set(written, state)
@@ -211,7 +213,7 @@ function runSpecification(operation: Operation, states: States): Effect {
       else writes.set(key, undefined)
     },
   }
-  const result = operation.specification?.(store, operation.answer?.result)
+  const result = operation.specification?.(store, operation.response?.result)
   return { result, writes, usesOtherKeys }
 }
 

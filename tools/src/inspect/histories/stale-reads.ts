@@ -27,8 +27,9 @@ export function findStaleReadAnomaly(
   const newestReads = new Map<string, ReadPosition>()
   const floors = new Map<StaleRead, ReadPosition>()
   for (const { operation: read, isReturn } of invocationsAndReturns(staleReads)) {
-    const { life } = read
-    const newest = (life !== null && newestReads.get(life)) || INITIAL_POSITION
+    const { incarnation } = read
+    const newest =
+      (incarnation !== null && newestReads.get(incarnation)) || INITIAL_POSITION
     if (!isReturn) {
       floors.set(read, newest)
       continue
@@ -46,7 +47,8 @@ export function findStaleReadAnomaly(
         before,
       }
     }
-    if (life !== null && index > newest.index) newestReads.set(life, { index, read })
+    if (incarnation !== null && index > newest.index)
+      newestReads.set(incarnation, { index, read })
   }
   return null
 }
@@ -109,13 +111,13 @@ class VersionHistory {
   }
 
   private recordWrite(operation: Operation): void {
-    const { f, key, invokedAt, answer } = operation
+    const { f, key, invokedAt, response } = operation
     if (isReadOnly(operation) || isSpecified(operation)) return
-    const version = answer?.version
+    const version = response?.version
     if (typeof version === 'number') {
       this.versions.add(version)
       this.addWrite(key, { version, value: valueAfter(operation), invokedAt })
-    } else if (f !== 'delete' || answer?.previous !== null) {
+    } else if (f !== 'delete' || response?.previous !== null) {
       const keyWrites = this.unversionedWrites.get(key)
       if (keyWrites) keyWrites.push(operation)
       else this.unversionedWrites.set(key, [operation])
@@ -124,9 +126,9 @@ class VersionHistory {
 
   /** A read can reveal the version of a write whose response was lost. */
   private recordObservedWrite(read: Operation): void {
-    const { f, key, answer } = read
-    const { value, version } = answer ?? {}
-    if (f !== 'get' || answer?.held === false || typeof version !== 'number') return
+    const { f, key, response } = read
+    const { value, version } = response ?? {}
+    if (f !== 'get' || response?.held === false || typeof version !== 'number') return
     if (isSpecified(read) || this.versions.has(version)) return
     if (this.observed.has(`${version} of ${key}`)) return
     const writers = (this.unversionedWrites.get(key) ?? []).filter((candidate) =>
@@ -159,10 +161,10 @@ class VersionHistory {
     f,
     key,
     value: limit,
-    answer,
+    response,
   }: StaleRead): Map<string, unknown> {
-    if (f !== 'list') return new Map([[key, answer?.value]])
-    const pairs = (answer?.value ?? []) as readonly ListItem[]
+    if (f !== 'list') return new Map([[key, response?.value]])
+    const pairs = (response?.value ?? []) as readonly ListItem[]
     const lastKey = pairs.length === limit ? pairs.at(-1)?.[0] : undefined
     const allKeys = [...this.writes.keys(), ...this.unversionedWrites.keys()]
     const absent = allKeys.filter(
@@ -184,7 +186,7 @@ class VersionHistory {
     const isValueUnknown = lastWrite !== undefined && lastWrite.value === undefined
     const matches =
       isValueUnknown || isSame(lastWrite ? lastWrite.value : this.initial, value)
-    const version = read.answer?.version
+    const version = read.response?.version
     if (version !== undefined) return matches && lastWrite?.version === version
     if (matches || this.specifiedAt < read.returnedAt) return true
     const unversionedWrites = this.unversionedWrites.get(key) ?? []
@@ -200,11 +202,13 @@ function countUpTo(writes: readonly KnownWrite[], index: number): number {
   return bisect(0, writes.length, (i) => (writes[i] as KnownWrite).version > index)
 }
 
-function valueAfter({ f, value, answer }: Operation): unknown {
+function valueAfter({ f, value, response }: Operation): unknown {
   if (f === 'delete') return null
   if (f === 'cas') return (value as unknown[])[1]
   if (f !== 'append') return value
-  return answer?.previous === undefined ? undefined : `${answer.previous ?? ''}${value}`
+  return response?.previous === undefined
+    ? undefined
+    : `${response.previous ?? ''}${value}`
 }
 
 /** Whether a write could have produced the observed value. */

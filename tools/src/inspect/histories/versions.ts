@@ -25,8 +25,8 @@ interface VersionFloor {
 export function findVersionAnomaly({ operations }: History): Anomaly | null {
   // The search checks a specified operation's version. It may be that of several keys.
   const completed = operations.filter(
-    ({ f, answer, specification }) =>
-      answer !== null && !specification && (f === 'list' || answer.version != null),
+    ({ f, response, specification }) =>
+      response !== null && !specification && (f === 'list' || response.version != null),
   )
   const floors = new Map<Operation, VersionFloor>()
   const tracker = new VersionTracker(operations.some(isSpecified))
@@ -103,9 +103,9 @@ function versionAnomaly(
 }
 
 function observationsIn(operation: Operation): Observation[] {
-  const { f, key, answer } = operation
-  if (f !== 'list') return toObservations(operation, key, answer?.version)
-  const pairs = (answer?.value ?? []) as readonly ListItem[]
+  const { f, key, response } = operation
+  if (f !== 'list') return toObservations(operation, key, response?.version)
+  const pairs = (response?.value ?? []) as readonly ListItem[]
   return pairs.flatMap(([name, , version]) => toObservations(operation, name, version))
 }
 

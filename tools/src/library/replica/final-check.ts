@@ -21,7 +21,7 @@ export interface FinalCheckOptions {
   readonly report: () => Report
   readonly propose: (entry: CheckEntry) => Promise<boolean>
   readonly catchUp: (signal: AbortSignal) => Promise<void>
-  readonly handOver: () => Promise<void>
+  readonly transferLeadership: () => Promise<void>
 }
 
 export async function logFinalCheck(options: FinalCheckOptions): Promise<void> {
@@ -41,11 +41,11 @@ export async function logFinalCheck(options: FinalCheckOptions): Promise<void> {
     return !trust.isTrusted || (index > after && isLogged)
   }
   if (after === 0 || isDone()) return
-  if (check.isTooSlow) await options.handOver()
+  if (check.isTooSlow) await options.transferLeadership()
   const hashMs = check.dropTimeLimit()
   if (hashMs === null) return
   const controller = new AbortController()
-  const ask = async ({ signal } = controller) => {
+  const requestCheck = async ({ signal } = controller) => {
     while (!signal.aborted) {
       if (!check.isRunning) await catchUp(signal)
       // The read brings a follower the commit index, ahead of the next heartbeat.
@@ -53,7 +53,7 @@ export async function logFinalCheck(options: FinalCheckOptions): Promise<void> {
       await sleep(RETRY_MS, null, { signal }).catch(() => {})
     }
   }
-  void ask()
+  void requestCheck()
   const deadline = performance.now() + TIMEOUT_MS + 2 * hashMs
   while (!isDone() && performance.now() < deadline) await sleep(POLL_MS)
   controller.abort()

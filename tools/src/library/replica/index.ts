@@ -39,7 +39,7 @@ export interface Replica<S extends object = object, C = unknown, R = unknown> {
     query: (state: Readonly<S>) => T,
     options?: { readonly signal?: AbortSignal | undefined },
   ): AsyncIterable<T>
-  /** Logs a state check, hands over leadership, closes the ports and unlocks the directory. */
+  /** Logs a state check, transfers leadership, closes the ports and unlocks the directory. */
   stop(): Promise<void>
   /** Resolves after `stop` or this server's removal, and rejects on a fatal error. */
   readonly stopped: Promise<void>

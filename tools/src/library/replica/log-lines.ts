@@ -26,12 +26,12 @@ function translate(fields: Fields, labels: Labels): Fields {
     const msg = `${event === 'apply' ? 'applies' : 'accepts'} entry ${index}: ${text}`
     return { ...fields, command: text, ...(event !== undefined && { msg }) }
   }
-  const asked = operationIn(Object(args))
-  if (asked?.key !== undefined) {
-    const { session } = asked
+  const operation = operationIn(Object(args))
+  if (operation?.key !== undefined) {
+    const { session } = operation
     return {
       ...fields,
-      args: { asked: { op: 'submit', key: labels.command(asked), session } },
+      args: { asked: { op: 'submit', key: labels.command(operation), session } },
     }
   }
   if (event === 'invoke' || event === 'return') {

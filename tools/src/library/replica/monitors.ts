@@ -81,7 +81,7 @@ export class Monitors {
     this.check = new StateCheck({
       ...{ ...shared, warnings },
       budgetMs: Math.min(timeoutMs / 3, MAX_PAUSE_MS),
-      handOver: (to) => this.handOver(to),
+      transferLeadership: (to) => this.transferLeadership(to),
     })
     let snapshotTimer: unknown
     const takeSnapshot = () => {
@@ -126,7 +126,7 @@ export class Monitors {
       .filter((each) => realClock.now() - reads.lastContact(each) < MAX_SILENCE_MS)
     const next = others.find((each) => each > id) ?? others[0]
     // We may be inside one of Raft's handlers.
-    if (next !== undefined) setImmediate(() => this.handOver(next))
+    if (next !== undefined) setImmediate(() => this.transferLeadership(next))
   }
 
   /** For a clean stop. */
@@ -140,7 +140,7 @@ export class Monitors {
     await logFinalCheck({
       ...{ id, trust, check, checks, propose, catchUp, lastReplayedIndex },
       report: () => consensus.report(),
-      handOver: () => server.handOver(),
+      transferLeadership: () => server.handOver(),
     })
   }
 
@@ -155,7 +155,7 @@ export class Monitors {
   private readonly propose = (entry: CheckEntry): Promise<boolean> =>
     this.local.transport.propose(toCheckOperation(entry))
 
-  private handOver(to: number): void {
+  private transferLeadership(to: number): void {
     const { consensus, membership } = this.local.server
     if (consensus.report().isLeader) membership.transfer(to, () => {})
   }

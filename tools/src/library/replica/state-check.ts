@@ -43,7 +43,7 @@ export interface StateCheckOptions {
   /** Makes one attempt, and resolves to whether the entry is known to be committed. */
   readonly propose: (entry: CheckEntry) => Promise<boolean>
   /** Does nothing unless this server leads. */
-  readonly handOver: (to: number) => void
+  readonly transferLeadership: (to: number) => void
 }
 
 interface Check {
@@ -248,7 +248,7 @@ export class StateCheck {
   }
 
   private conclude(index: number, { sides, outvoting }: Tally): void {
-    const { warnings, memberIds, logger, handOver } = this.options
+    const { warnings, memberIds, logger, transferLeadership } = this.options
     // Since it could be hashed, the state is small enough for this.
     if (this.latest) this.warnIfUnstorable()
     const { mismatch } = this
@@ -266,7 +266,7 @@ export class StateCheck {
         `${CHANGED_OUTSIDE}; a restart may undo it. ${GUIDE}`,
       )
     // Results and snapshots come from the leader.
-    if (outvoting[0] !== undefined) handOver(outvoting[0])
+    if (outvoting[0] !== undefined) transferLeadership(outvoting[0])
   }
 
   private onMismatch(sides: Tally['sides']): void {

@@ -86,9 +86,9 @@ export class ReplicaTransport extends HttpTransport {
     return new Promise((resolve) => {
       const giveUp = () =>
         resolve({ outcome: 'unknown', reason: 'no quorum responded in time' })
-      const sendResponse = (answer: Answer) => {
+      const sendResponse = (response: Answer) => {
         signal.removeEventListener('abort', giveUp)
-        resolve(this.toReply(answer))
+        resolve(this.toReply(response))
       }
       signal.addEventListener('abort', giveUp)
       try {
@@ -101,14 +101,14 @@ export class ReplicaTransport extends HttpTransport {
     })
   }
 
-  private toReply(answer: Answer): Reply {
-    if (answer.outcome !== 'not done') return answer
-    const { outcome, leaderId } = answer
+  private toReply(response: Answer): Reply {
+    if (response.outcome !== 'not done') return response
+    const { outcome, leaderId } = response
     // Any server takes commands, so "not the leader" would mislead if there is none.
     const isLeaderless = this.server.membership.view().leader === null
     const reason = isLeaderless
       ? (this.warnings.whyIsolated() ?? NO_LEADER)
-      : answer.reason
+      : response.reason
     const leader = leaderId === null ? null : this.server.membership.httpOf(leaderId)
     return { outcome, reason, leader: leader ?? null }
   }

@@ -106,7 +106,7 @@ async function writeTestTimeline(part: string, test: string): Promise<string> {
  * The Figure 8 bug: a leader commits entries from earlier terms by counting replicas.
  */
 async function writeBugTimeline(directory: string): Promise<string> {
-  const outDir = join(directory, 'lab')
+  const outDir = join(directory, 'gallery')
   const program = join(root, 'tools/src/sim/gallery/cli.ts')
   const args = ['--import', 'tsx', program, 'run', 'figure-8', '--no-open']
   await execa(process.execPath, [...args, '--out-dir', outDir], { cwd: root })

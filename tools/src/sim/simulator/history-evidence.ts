@@ -36,7 +36,7 @@ export function citeOperations(
     ? [result.fault.before]
     : (phantoms ?? (result.fault ? [] : earlier))
   // With nothing before it, a response may show a value from elsewhere.
-  const seen = isTraceable ? (wrong.answer?.value ?? wrong.answer?.previous) : null
+  const seen = isTraceable ? (wrong.response?.value ?? wrong.response?.previous) : null
   const writers = history.operations.filter(
     (each) => isWrite(each) && each.value === seen,
   )
@@ -70,7 +70,7 @@ export function citeOperations(
 
 /** The one write of a value that a response shows twice or too early, or that was not done. */
 function phantomWrites(wrong: Operation, history: History): Operation[] | null {
-  const seen = wrong.answer?.value ?? wrong.answer?.previous
+  const seen = wrong.response?.value ?? wrong.response?.previous
   if (typeof seen !== 'string') return null
   const writes = [...history.operations, ...history.others].filter(
     ({ f, key, value }) => key === wrong.key && isWrite({ f }) && value,
@@ -81,7 +81,7 @@ function phantomWrites(wrong: Operation, history: History): Operation[] | null {
     const isNotDone = history.others.includes(write)
     // If a write executes twice, its client may hear only of the second time.
     const isEarly =
-      count > 0 && (write.answer?.version ?? 0) > (wrong.answer?.version ?? Infinity)
+      count > 0 && (write.response?.version ?? 0) > (wrong.response?.version ?? Infinity)
     const isSeen = isNotDone
       ? seen.endsWith(`${value}`)
       : isEarly || (f === 'append' && count > 1)
@@ -96,12 +96,12 @@ function phantomWrites(wrong: Operation, history: History): Operation[] | null {
 function predecessors(wrong: Operation, order: readonly Operation[]): Operation[] {
   const finished = order.filter(({ returnedAt }) => returnedAt < wrong.invokedAt)
   if (wrong.f === 'list') {
-    const items = (wrong.answer?.value ?? []) as readonly ListItem[]
+    const items = (wrong.response?.value ?? []) as readonly ListItem[]
     const latest = new Map(finished.filter(tookEffect).map((each) => [each.key, each]))
-    const missed = [...latest.values()].filter(({ f, key, answer }) => {
+    const missed = [...latest.values()].filter(({ f, key, response }) => {
       const [, , version] = items.find(([name]) => name === key) ?? []
       if (version === undefined) return key.startsWith(wrong.key) && f !== 'delete'
-      return version < (answer?.version ?? 0)
+      return version < (response?.version ?? 0)
     })
     return missed.slice(-1)
   }
@@ -109,8 +109,8 @@ function predecessors(wrong: Operation, order: readonly Operation[]): Operation[
   const write = finished.filter(ofKey).findLast(tookEffect)
   const last = finished.findLast(ofKey)
   // A read can see a write that is still in flight, and then later reads must too.
-  const version = last?.answer?.version
-  const isNewer = last?.f === 'get' && (version ?? 0) > (write?.answer?.version ?? 0)
+  const version = last?.response?.version
+  const isNewer = last?.f === 'get' && (version ?? 0) > (write?.response?.version ?? 0)
   const earlier = isNewer ? last : write
   // Two writes can also contradict each other while both are in flight.
   const rival =
@@ -120,16 +120,16 @@ function predecessors(wrong: Operation, order: readonly Operation[]): Operation[
 
 /** Whether or not its condition was met. */
 function isWrite({ f }: Pick<Operation, 'f'>): boolean {
-  return !isReadOnly({ f, answer: null })
+  return !isReadOnly({ f, response: null })
 }
 
 function tookEffect(operation: Operation): boolean {
   return !isReadOnly(operation)
 }
 
-function describeResponse({ f, answer }: Operation): string {
-  if (!answer) return ''
-  const { value, version, previous, held, result } = answer
+function describeResponse({ f, response }: Operation): string {
+  if (!response) return ''
+  const { value, version, previous, held, result } = response
   if (result !== undefined) return JSON.stringify(result)
   if (f === 'list') {
     const items = (value as readonly ListItem[]).map(

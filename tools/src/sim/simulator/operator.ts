@@ -34,7 +34,7 @@ export class Operator {
     this.simulation = simulation
   }
 
-  ask(change: MembershipChangeRequest): void {
+  requestChange(change: MembershipChangeRequest): void {
     this.hasBegun = true
     this.pendingChanges.push(change)
     if (this.isBusy) return
@@ -43,7 +43,7 @@ export class Operator {
   }
 
   /** Requests a leadership transfer once. If it fails, the old leader simply stays. */
-  handOver(to: number): void {
+  transferLeadership(to: number): void {
     this.runOnLeader((server) => this.simulation.part.members?.handOver(server, to))
   }
 

@@ -29,11 +29,13 @@ export function assertCheckable({ operations, staleReads, others }: History): vo
   )
 }
 
-function unfamiliarPart({ f, args, answer }: Operation): string | null {
+function unfamiliarPart({ f, args, response }: Operation): string | null {
   // The parts have no `cas`, so a reader's may mean anything.
   if (f === 'cas' || !OPERATIONS.kv.includes(f)) return `the operation ${f}`
   if (args) return `what ${Object.keys(args).join(' or ')} does in a ${f}`
-  return answer?.result ? `the result ${JSON.stringify(answer.result)} of a ${f}` : null
+  return response?.result
+    ? `the result ${JSON.stringify(response.result)} of a ${f}`
+    : null
 }
 
 export function withGuardedSpecification(row: HistoryRow): HistoryRow {

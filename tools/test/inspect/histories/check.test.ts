@@ -36,7 +36,7 @@ function buildHistory(specs: readonly OperationSpec[]): History {
       condition: null,
       invokedAt,
       returnedAt: returnedAt ?? Number.POSITIVE_INFINITY,
-      answer: returnedAt === null ? null : {},
+      response: returnedAt === null ? null : {},
       ...operation,
     }))
     .sort((a, b) => a.invokedAt - b.invokedAt)
@@ -59,12 +59,12 @@ function verdictOf(specs: readonly OperationSpec[]): string {
 const put = (
   at: OperationSpec['at'],
   value: string,
-  answer: OperationResponse = {},
+  response: OperationResponse = {},
 ): OperationSpec => ({
   at,
   f: 'put',
   value,
-  answer: at[1] === null ? null : answer,
+  response: at[1] === null ? null : response,
 })
 const append = (at: OperationSpec['at'], value: string): OperationSpec => ({
   ...put(at, value),
@@ -77,7 +77,7 @@ const get = (
 ): OperationSpec => ({
   at,
   f: 'get',
-  answer: { value, version },
+  response: { value, version },
 })
 const onlyIf = (condition: Condition, spec: OperationSpec): OperationSpec => ({
   ...spec,
@@ -164,7 +164,7 @@ test('keys are independent unless a list spans them', () => {
   const specs: OperationSpec[] = [
     { ...put([1, 2], 'a'), key: 'x' },
     { ...put([3, 4], 'b'), key: 'y' },
-    { at: [5, 6], f: 'list', key: '', answer: { value: [['y', 'b']] } },
+    { at: [5, 6], f: 'list', key: '', response: { value: [['y', 'b']] } },
   ]
   const options = { model: 'kv', split: true, limits: LIMITS } as const
   expect(checkLinearizability(buildHistory(specs), options).verdict).toBe(
@@ -181,7 +181,7 @@ describe('a stale read', () => {
     put([1, 2], 'a', { version: 2, previous: null }),
     { ...put([3, 4], 'c', { version: 3, previous: null }), key: 'y' },
     put([5, 6], 'b', { version: 5, previous: 'a' }),
-    { at: [7, 8], f: 'delete', answer: { version: 8, previous: 'b' } } as const,
+    { at: [7, 8], f: 'delete', response: { version: 8, previous: 'b' } } as const,
     append([9, null], 'd'),
   ]
   const stale = (
@@ -189,13 +189,13 @@ describe('a stale read', () => {
     incarnation: string | null = 'server 0',
   ): StaleRead => ({
     ...(buildHistory([spec]).operations[0] as Operation),
-    life: incarnation,
+    incarnation,
   })
   const list = (at: OperationSpec['at'], value: unknown): OperationSpec => ({
     at,
     f: 'list',
     key: '',
-    answer: { value },
+    response: { value },
   })
 
   function classify(staleReads: readonly StaleRead[]): string {
@@ -301,7 +301,7 @@ describe('versions', () => {
     at,
     f: 'list',
     key: '',
-    answer: { value: [['x', 'a', version]] },
+    response: { value: [['x', 'a', version]] },
   })
   const listBoth = (
     at: OperationSpec['at'],
@@ -311,7 +311,7 @@ describe('versions', () => {
     at,
     f: 'list',
     key: '',
-    answer: {
+    response: {
       value: [
         ['x', 'a', versionX],
         ['y', 'a', versionY],
@@ -428,14 +428,14 @@ describe('versions', () => {
 test('a failed condition reveals nothing about the value', () => {
   const mismatch = onlyIf(
     { version: 7 },
-    { ...get([3, 4], null), answer: { held: false, version: 1 } },
+    { ...get([3, 4], null), response: { held: false, version: 1 } },
   )
   const history = {
     ...buildHistory([put([1, null], 'a'), append([2, null], 'd'), mismatch]),
     staleReads: [
       {
         ...(buildHistory([get([5, 6], 'a', 1)]).operations[0] as Operation),
-        life: null,
+        incarnation: null,
       },
     ],
   }
@@ -483,7 +483,7 @@ test('the verdict is unknown when the search runs out of memory or time', () => 
   })
   const stale = {
     ...(buildHistory([get([1, 2], null)]).operations[0] as Operation),
-    life: null,
+    incarnation: null,
   }
   const onlyStale = { ...buildHistory([]), staleReads: [stale] }
   expect(
@@ -528,7 +528,7 @@ const operationArb = (names: readonly string[]) =>
     value: fc.constantFrom('a', 1),
     key: fc.constantFrom('x', 'y'),
     condition: fc.constantFrom(null, { absent: true }, { version: 1 }),
-    answer: fc.option(responseArb),
+    response: fc.option(responseArb),
     from: fc.integer({ min: 0, max: 9 }),
     for: fc.integer({ min: 0, max: 9 }),
   })
@@ -537,12 +537,12 @@ const operationArb = (names: readonly string[]) =>
 const historyArb = (names: readonly string[]) =>
   fc.array(operationArb(names), { maxLength: 6 }).map((specs) =>
     buildHistory(
-      specs.map(({ from, for: duration, answer, condition, ...rest }, i) => ({
+      specs.map(({ from, for: duration, response, condition, ...rest }, i) => ({
         ...rest,
         condition: condition as Condition | null,
-        answer: answer as OperationResponse | null,
+        response: response as OperationResponse | null,
         // Gives every event a distinct time.
-        at: [10 * from + i, answer === null ? null : 10 * (from + duration) + i + 0.5],
+        at: [10 * from + i, response === null ? null : 10 * (from + duration) + i + 0.5],
       })),
     ),
   )
@@ -551,9 +551,9 @@ test('one pending operation can enable another', () => {
   // A pending delete, a pending put-if-absent, and a get that observes the put.
   const specs: OperationSpec[] = [
     put([0, 1], 'a', { version: 1 }),
-    { at: [2, null], f: 'delete', answer: null },
-    { at: [3, null], f: 'put', value: 'b', condition: { absent: true }, answer: null },
-    { at: [4, 5], f: 'get', answer: { value: 'b', version: 3 } },
+    { at: [2, null], f: 'delete', response: null },
+    { at: [3, null], f: 'put', value: 'b', condition: { absent: true }, response: null },
+    { at: [4, 5], f: 'get', response: { value: 'b', version: 3 } },
   ]
   expect(verdictOf(specs)).toBe('linearizable')
   expect(verdictOf(specs.filter(({ f }) => f !== 'delete'))).toBe('not linearizable')
@@ -568,7 +568,7 @@ function bruteForceLinearizable({ operations, initial }: History): boolean {
     remaining: readonly Operation[],
     state: ReturnType<typeof model.initial>,
   ): boolean =>
-    remaining.every((operation) => operation.answer === null) ||
+    remaining.every((operation) => operation.response === null) ||
     remaining.some((operation) => {
       const isNext = remaining.every(
         ({ returnedAt }) => operation.invokedAt < returnedAt,
@@ -583,10 +583,10 @@ function bruteForceLinearizable({ operations, initial }: History): boolean {
 /** Compares every pair of operations. Does not support lists. */
 function bruteForceVersionsValid({ operations }: History): boolean {
   const versioned = operations.filter(
-    ({ answer }) => typeof answer?.version === 'number',
+    ({ response }) => typeof response?.version === 'number',
   )
-  const versionOf = ({ answer }: Operation) => answer?.version ?? 0
-  const isWrite = ({ f, answer }: Operation) => f !== 'get' && answer?.held !== false
+  const versionOf = ({ response }: Operation) => response?.version ?? 0
+  const isWrite = ({ f, response }: Operation) => f !== 'get' && response?.held !== false
   return versioned.every((one) =>
     versioned.every((other) => {
       if (one === other) return true
@@ -631,15 +631,15 @@ testAtSizes(
 test('the register model supports compare-and-swap', () => {
   const common = { process: '0', key: '', condition: null, invokedAt: 0, returnedAt: 1 }
   const cas = { ...common, f: 'cas', value: [1, 2] }
-  expect(registerModel.step(1, { ...cas, answer: { held: true } })).toBe(2)
-  expect(registerModel.step(1, { ...cas, answer: { held: false } })).toBeUndefined()
-  expect(registerModel.step(3, { ...cas, answer: { held: false } })).toBe(3)
+  expect(registerModel.step(1, { ...cas, response: { held: true } })).toBe(2)
+  expect(registerModel.step(1, { ...cas, response: { held: false } })).toBeUndefined()
+  expect(registerModel.step(3, { ...cas, response: { held: false } })).toBe(3)
   expect(
     registerModel.step(null, {
       ...common,
       f: 'read',
       value: null,
-      answer: { value: null },
+      response: { value: null },
     }),
   ).toBeNull()
 })

@@ -208,7 +208,7 @@ function expectValidOrder(
     expect(state).toBeDefined()
   }
   if (verdict === 'linearizable')
-    expect([...remaining].filter((o) => o.answer)).toEqual([])
+    expect([...remaining].filter((o) => o.response)).toEqual([])
   else
     expect(
       model.step(state, operations[stuckAt[0] as number] as Operation),

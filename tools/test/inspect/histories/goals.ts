@@ -78,15 +78,19 @@ export function inspectHistory(history: History, reportGoal: GoalReporter): void
   for (const [i, one] of writes.entries()) {
     for (const other of writes.slice(i + 1)) {
       if (other.invokedAt > one.returnedAt || one.f !== other.f) continue
-      const pendingCount = [one, other].filter(({ answer }) => !answer).length
+      const pendingCount = [one, other].filter(({ response }) => !response).length
       if (`${one.value}` === `${other.value}`)
         reportGoal(DUPLICATE_WRITE_GOALS[pendingCount] as string)
       else if (pendingCount === 2) reportGoal('pending writes that differ')
     }
-    if (one.f !== 'cas' || one.answer || writes.some(({ f }) => f === 'append')) continue
+    if (one.f !== 'cas' || one.response || writes.some(({ f }) => f === 'append'))
+      continue
     const [expected] = one.value as unknown[]
     const sources = writes.filter((_, j) => j !== i && results[j] === expected)
-    if (expected === initial || sources.some(({ f, answer }) => answer || f !== 'cas'))
+    if (
+      expected === initial ||
+      sources.some(({ f, response }) => response || f !== 'cas')
+    )
       continue
     reportGoal(
       `a pending cas that ${sources.length > 0 ? 'another one enables' : 'can never match'}`,

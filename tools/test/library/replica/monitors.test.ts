@@ -49,7 +49,7 @@ describe('the state check', () => {
   })
 
   test('warns the others once per mismatch, and the outvoted hand over', async () => {
-    const { at, submit, start, settle, handovers } = await createCluster(
+    const { at, submit, start, settle, transfers } = await createCluster(
       double,
       push,
       push,
@@ -59,7 +59,7 @@ describe('the state check', () => {
     expect(emitted).toEqual(
       Array(2).fill(expect.stringContaining('(servers 1, 2 versus server 0)')),
     )
-    expect(new Set(handovers)).toEqual(new Set(['0 to 1']))
+    expect(new Set(transfers)).toEqual(new Set(['0 to 1']))
     expect(at(1).check.trustedSize).toBeNull()
 
     // Its replay passes the old hashes.
@@ -73,17 +73,17 @@ describe('the state check', () => {
   })
 
   test('needs no word from a member that is down, and picks no side of a tie', async () => {
-    const { submit, handovers } = await createCluster(push, double)
+    const { submit, transfers } = await createCluster(push, double)
     await submit('milk')
     expect(emitted).toEqual(Array(2).fill(expect.stringContaining('differ')))
-    expect(handovers).toEqual([])
+    expect(transfers).toEqual([])
   })
 
   test('two of four are no majority', async () => {
-    const { submit, handovers } = await createCluster(push, push, double, double)
+    const { submit, transfers } = await createCluster(push, push, double, double)
     await submit('milk')
     expect(emitted).toHaveLength(4)
-    expect(handovers).toEqual([])
+    expect(transfers).toEqual([])
   })
 
   test('a hash that was lost is sent again', async () => {

@@ -44,7 +44,7 @@ export async function createCluster(...applies: Apply[]) {
   const directory = tempDir()
   const log: Operation[] = []
   const raft = { base: { index: 0, term: 0 }, log: [] as never[] }
-  const handovers: string[] = []
+  const transfers: string[] = []
   const unheard = new Set<number>()
   const running = new Map<number, ReturnType<typeof boot>>()
   const snapshots = new Map<number, typeof EMPTY>()
@@ -72,7 +72,7 @@ export async function createCluster(...applies: Apply[]) {
       snapshotIndex: () => snapshots.get(id)?.index ?? 0,
       propose: async (entry: CheckEntry) =>
         !unheard.has(id) && !!setTimeout(() => commit(toCheckOperation(entry)), 1),
-      handOver: (to: number) => handovers.push(`${id} to ${to}`),
+      transferLeadership: (to: number) => transfers.push(`${id} to ${to}`),
     }
     const [replay, check] = [new ReplayGuard(options), new StateCheck(options)]
     for (let i = snapshotIndex; i < log.length; i += 1)
@@ -98,7 +98,7 @@ export async function createCluster(...applies: Apply[]) {
   for (const [id, apply] of applies.entries()) start(id, apply)
   await settle()
   return {
-    ...{ log, handovers, unheard, running, fileOf, commit, at, start, crash, settle },
+    ...{ log, transfers, unheard, running, fileOf, commit, at, start, crash, settle },
     /** By default, it then waits for a state check. */
     submit(item: unknown, ms?: number) {
       commit(toOperation(encode(item, '')))

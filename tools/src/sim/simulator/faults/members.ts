@@ -31,7 +31,7 @@ export const addServer: FaultKind<JoiningServer> = {
       simulation.boot(server)
       simulation.run(server)
     }
-    simulation.operator.ask({ add: server })
+    simulation.operator.requestChange({ add: server })
   },
   endsByItself: true,
   end() {},
@@ -54,7 +54,7 @@ export const removeServer: FaultKind<ServerTarget> = {
   begin(simulation, { server }) {
     const text = `the operator asks to remove server ${server}`
     simulation.fault({ kind: 'remove-server', peer: server, over: true }, text)
-    simulation.operator.ask({ remove: server })
+    simulation.operator.requestChange({ remove: server })
   },
   endsByItself: true,
   end() {},
@@ -71,7 +71,7 @@ export const transfer: FaultKind<ServerTarget> = {
   begin(simulation, { server }) {
     const text = `the operator asks to transfer leadership to server ${server}`
     simulation.fault({ kind: 'transfer', peer: server, over: true }, text)
-    simulation.operator.handOver(server)
+    simulation.operator.transferLeadership(server)
   },
   endsByItself: true,
   end() {},
