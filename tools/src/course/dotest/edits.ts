@@ -9,7 +9,7 @@ import {
   memberName,
   parseDeclarations,
   printBlock,
-} from '../exercise/declarations.ts'
+} from '../../base/source/declarations.ts'
 import { type Renames, rename, withPrivateNames } from '../exercise/rename.ts'
 import { patchBlock } from '../exercise/solution-patcher.ts'
 

@@ -2,7 +2,6 @@
 import { join } from 'node:path'
 import { readText } from '../../base/cli/read-text.ts'
 import { listFilesRecursively } from '../../base/parts/files.ts'
-import { isWritten } from './bodies.ts'
 import {
   type Declaration,
   fingerprintOf,
@@ -10,7 +9,8 @@ import {
   memberName,
   membersUsedBy,
   parseDeclarations,
-} from './declarations.ts'
+} from '../../base/source/declarations.ts'
+import { isWritten } from './bodies.ts'
 import { helperOwners, parseSymbol } from './plan.ts'
 
 export interface ExerciseLocation {

@@ -1,5 +1,5 @@
 /** Merges a student's version of a file into the next part's exercise. */
-import { isWritten } from './bodies.ts'
+
 import {
   type Block,
   type Declaration,
@@ -9,7 +9,8 @@ import {
   membersUsedBy,
   parseDeclarations,
   printBlock,
-} from './declarations.ts'
+} from '../../base/source/declarations.ts'
+import { isWritten } from './bodies.ts'
 import { type IsGone, importedNames, withOwnImports } from './imports.ts'
 import {
   type DeclarationVersions,

@@ -1,12 +1,13 @@
 /** Fits our versions of some methods into a student's files, without changing the folder. */
-import { replaceBodies } from './bodies.ts'
+
 import {
   type Declaration,
   leafDeclarations,
   membersUsedBy,
   parseDeclarations,
   printWithout,
-} from './declarations.ts'
+} from '../../base/source/declarations.ts'
+import { replaceBodies } from './bodies.ts'
 import { withOwnImports } from './imports.ts'
 import { addedTypeErrors, type FileTexts } from './type-errors.ts'
 

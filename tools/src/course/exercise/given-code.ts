@@ -3,9 +3,13 @@ import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { readText } from '../../base/cli/read-text.ts'
 import type { Files } from '../../base/parts/files.ts'
+import {
+  type Declaration,
+  leafDeclarations,
+  parseDeclarations,
+} from '../../base/source/declarations.ts'
 import { STUB_PREFIX } from '../../sim/diagnose/stub.ts'
 import { isWritten } from './bodies.ts'
-import { type Declaration, leafDeclarations, parseDeclarations } from './declarations.ts'
 import { hasOwnCode } from './marks.ts'
 
 /** An exercise's record of that code, as fingerprints. */

@@ -1,7 +1,7 @@
 /** Carries a student's imports over, along with the code that uses them. */
 import { type ImportDeclaration, parseSync } from 'oxc-parser'
-import { walk } from '../../sim/diagnose/syntax-tree.ts'
-import { parseDeclarations } from './declarations.ts'
+import { parseDeclarations } from '../../base/source/declarations.ts'
+import { walk } from '../../base/source/syntax-tree.ts'
 
 /** Whether a module no longer exports a name. */
 export type IsGone = (specifier: string, name: string) => boolean

@@ -1,7 +1,11 @@
 /** Marks the places in a student's code that the next part needs something from. */
 import { structuredPatch } from 'diff'
+import {
+  type Declaration,
+  fingerprintOf,
+  memberName,
+} from '../../base/source/declarations.ts'
 import { commentLines, isWritten, notYetStatement } from './bodies.ts'
-import { type Declaration, fingerprintOf, memberName } from './declarations.ts'
 import { renameRedeclared } from './rename.ts'
 
 /** The names of the two parts, like `part1` and `part2`. */

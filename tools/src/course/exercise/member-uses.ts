@@ -1,7 +1,7 @@
 /** Finds the places that name a member of a class, as far as the syntax shows. */
 import type { Node } from 'oxc-parser'
 import { findBindings } from '../../base/source/bindings.ts'
-import { nameOf, type Visit, walk } from '../../sim/diagnose/syntax-tree.ts'
+import { nameOf, type Visit, walk } from '../../base/source/syntax-tree.ts'
 
 export interface MemberUse {
   /** Like `ConsensusModule.log`. */

@@ -1,6 +1,7 @@
 /** Offers our version of the updates that teach nothing about Raft. */
+
+import { memberName } from '../../base/source/declarations.ts'
 import { addedCodeUsedBy, type ExerciseLocation } from './added-code.ts'
-import { memberName } from './declarations.ts'
 import { givableNames } from './give.ts'
 import { pendingUpdates } from './pending-updates.ts'
 import { readPlan } from './plan.ts'

@@ -1,7 +1,6 @@
 /** Renames declarations, so that a student's code and ours can share a file. */
 
 import { type Binding, findBindings } from '../../base/source/bindings.ts'
-import { nameOf } from '../../sim/diagnose/syntax-tree.ts'
 import {
   type Block,
   type Declaration,
@@ -9,7 +8,8 @@ import {
   memberName,
   parseDeclarations,
   printBlock,
-} from './declarations.ts'
+} from '../../base/source/declarations.ts'
+import { nameOf } from '../../base/source/syntax-tree.ts'
 import { findMemberUses, type MemberUse } from './member-uses.ts'
 
 /** New names without their class, by old names like `ConsensusModule.electionTimer`. */

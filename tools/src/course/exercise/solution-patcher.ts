@@ -6,8 +6,6 @@ import { join } from 'node:path'
 import { transformSync } from 'esbuild'
 import { readText } from '../../base/cli/read-text.ts'
 import { findSource } from '../../base/parts/files.ts'
-import { findSyntaxError } from '../../base/source/definitions.ts'
-import { isWritten } from './bodies.ts'
 import {
   type Block,
   type Declaration,
@@ -15,7 +13,9 @@ import {
   membersUsedBy,
   parseDeclarations,
   printBlock,
-} from './declarations.ts'
+} from '../../base/source/declarations.ts'
+import { findSyntaxError } from '../../base/source/definitions.ts'
+import { isWritten } from './bodies.ts'
 import { type ExercisePlan, helperOwners, parseSymbol, plansUpTo } from './plan.ts'
 import { withPrivateNames } from './rename.ts'
 

@@ -1,12 +1,12 @@
 /** Turns a part's sources into an exercise's. */
 import type { Files } from '../../base/parts/files.ts'
-import { stubOutBodies } from './bodies.ts'
 import {
   leafDeclarations,
   membersUsedBy,
   parseDeclarations,
   printWithout,
-} from './declarations.ts'
+} from '../../base/source/declarations.ts'
+import { stubOutBodies } from './bodies.ts'
 import { helperSymbols, parseSymbol, readPlan, type SymbolToWrite } from './plan.ts'
 
 /** @param stage the first one to stub out, counting from 1. */

@@ -1,14 +1,7 @@
 /** A problem at one line of a learner's code, and how it is printed. */
 import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
-
-/** A location in a learner's code. */
-export interface Site {
-  readonly method: string
-  /** Relative to the part or to the repository. */
-  readonly file: string
-  readonly line: number
-}
+import type { Site } from '../../base/source/syntax-tree.ts'
 
 export interface Diagnosis extends Omit<Site, 'method'> {
   /** One line that says what is wrong. */

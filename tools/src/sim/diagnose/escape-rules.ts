@@ -1,7 +1,5 @@
 /** What counts as an escape from the simulator, and what to write instead. */
 import type { Node } from 'oxc-parser'
-import type { Escape } from './diagnosis.ts'
-import type { ParsedSources } from './harmless.ts'
 import {
   fieldsAt,
   isAwait,
@@ -11,7 +9,9 @@ import {
   nameOf,
   suspends,
   type Visit,
-} from './syntax-tree.ts'
+} from '../../base/source/syntax-tree.ts'
+import type { Escape } from './diagnosis.ts'
+import type { ParsedSources } from './harmless.ts'
 
 interface Rule {
   /** Follows "METHOD uses NAME,". */

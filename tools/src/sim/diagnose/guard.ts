@@ -3,7 +3,7 @@
  * run of a single loop, never a whole test, so a slow test doesn't look like a hang.
  */
 import { getHeapStatistics } from 'node:v8'
-import type { Site } from './diagnosis.ts'
+import type { Site } from '../../base/source/syntax-tree.ts'
 import { discardFlood } from './flood.ts'
 import { type Runaway, RunawayError, writeRunaway } from './runaway.ts'
 import { noteRpc, watchTimer } from './stale-timers.ts'

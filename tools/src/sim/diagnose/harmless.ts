@@ -14,7 +14,7 @@ import {
   nameOf,
   type Visit,
   walk,
-} from './syntax-tree.ts'
+} from '../../base/source/syntax-tree.ts'
 
 export interface ParsedSources {
   visitsOf(file: string): readonly Visit[]

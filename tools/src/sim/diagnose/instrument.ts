@@ -1,6 +1,6 @@
 /** Compiles the checks of `guard.ts` into a learner's code, keeping line numbers. */
 import type { Node } from 'oxc-parser'
-import { nameOf, suspends, type Visit, walk } from './syntax-tree.ts'
+import { nameOf, suspends, type Visit, walk } from '../../base/source/syntax-tree.ts'
 
 /** A loop this short only counts its iterations, so it runs at full speed. */
 const UNCHECKED_ITERATIONS = 16

@@ -1,7 +1,13 @@
 /** Classic pitfalls, mostly JavaScript's. They pass the type checker, and fail somewhere else. */
 import type { Node } from 'oxc-parser'
+import {
+  fieldsAt,
+  isInInitializer,
+  nameOf,
+  type Visit,
+  walk,
+} from '../../base/source/syntax-tree.ts'
 import type { Diagnosis } from './diagnosis.ts'
-import { fieldsAt, isInInitializer, nameOf, type Visit, walk } from './syntax-tree.ts'
 
 type Advice = Pick<Diagnosis, 'problem' | 'fix'>
 type Check = (visit: Visit, visits: readonly Visit[]) => Advice | null

@@ -1,7 +1,7 @@
 /** Reports of code that never finishes. */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
+import type { Site } from '../../base/source/syntax-tree.ts'
 import { TERMINATION_INVARIANT } from '../../base/testlog/invariants.ts'
-import type { Site } from './diagnosis.ts'
 
 export interface Runaway extends Site {
   /** A loop, or an endless chain of timers or RPCs. */

@@ -2,7 +2,7 @@
  * Notices a timer that should have been canceled. A server may also let old timers fire
  * and ignore them, so a timer counts only if its callback acts.
  */
-import type { Site } from './diagnosis.ts'
+import type { Site } from '../../base/source/syntax-tree.ts'
 
 /** The fields that every part's ConsensusModule has. */
 interface Server {

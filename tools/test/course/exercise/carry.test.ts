@@ -1,14 +1,14 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { findSyntaxError } from '../../../src/base/source/definitions.ts'
-import { isWritten, stubOutBodies } from '../../../src/course/exercise/bodies.ts'
-import { carryFile } from '../../../src/course/exercise/carry.ts'
 import {
   fingerprintOf,
   leafDeclarations,
   parseDeclarations,
   printBlock,
-} from '../../../src/course/exercise/declarations.ts'
+} from '../../../src/base/source/declarations.ts'
+import { findSyntaxError } from '../../../src/base/source/definitions.ts'
+import { isWritten, stubOutBodies } from '../../../src/course/exercise/bodies.ts'
+import { carryFile } from '../../../src/course/exercise/carry.ts'
 import { shortName } from '../../../src/course/exercise/plan.ts'
 import { seeded } from '../../../src/sim/harness/index.ts'
 

@@ -5,13 +5,13 @@ import { transformSync } from 'esbuild'
 import { expect, test } from 'vitest'
 import { readText } from '../../../src/base/cli/read-text.ts'
 import { ROOT } from '../../../src/base/cli/root.ts'
-import { bodyTexts } from '../../../src/course/exercise/bodies.ts'
-import { listSourceFiles } from '../../../src/course/exercise/carry-folder.ts'
 import {
   leafDeclarations,
   parseDeclarations,
   printBlock,
-} from '../../../src/course/exercise/declarations.ts'
+} from '../../../src/base/source/declarations.ts'
+import { bodyTexts } from '../../../src/course/exercise/bodies.ts'
+import { listSourceFiles } from '../../../src/course/exercise/carry-folder.ts'
 import { withOwnImports } from '../../../src/course/exercise/imports.ts'
 import { makeExercise } from '../../../src/course/exercise/make.ts'
 import { pendingUpdates } from '../../../src/course/exercise/pending-updates.ts'

@@ -1,6 +1,6 @@
 /** Decides whether a step acts or checks, and which of its values are worth showing. */
 import type { CallExpression, Node, VariableDeclarator } from 'oxc-parser'
-import { childrenOf, isFunction, nameOf } from '../../../sim/diagnose/syntax-tree.ts'
+import { childrenOf, isFunction, nameOf } from '../../../base/source/syntax-tree.ts'
 import type { StepKind } from '../../../sim/harness/steps/sites.ts'
 import { quotedBy, quoteOf } from './quoted.ts'
 import { isIterated, type Step } from './statements.ts'

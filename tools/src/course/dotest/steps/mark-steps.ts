@@ -13,8 +13,8 @@
  */
 import MagicString from 'magic-string'
 import type { Node } from 'oxc-parser'
+import { suspends, walk } from '../../../base/source/syntax-tree.ts'
 import type { Excerpt } from '../../../base/testlog/step.ts'
-import { suspends, walk } from '../../../sim/diagnose/syntax-tree.ts'
 import type { BodySite, StepSite } from '../../../sim/harness/steps/sites.ts'
 import { analyzeStep } from './analyze-step.ts'
 import { findSteps, isIterated, type Step } from './statements.ts'

@@ -3,7 +3,7 @@
  * "peers is not iterable". A marker around such code would show up in the message.
  */
 import type { Node } from 'oxc-parser'
-import { childrenOf, isFunction } from '../../../sim/diagnose/syntax-tree.ts'
+import { childrenOf, isFunction } from '../../../base/source/syntax-tree.ts'
 
 /** The parts of a node that must get no marker, because an error in it quotes them. */
 export function quotedBy(node: Node): Node[] {

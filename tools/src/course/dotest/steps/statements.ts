@@ -1,6 +1,6 @@
 /** Splits a test's body into steps. Blocks are entered, but callbacks are not. */
 import type { Node } from 'oxc-parser'
-import { isFunction, nameOf } from '../../../sim/diagnose/syntax-tree.ts'
+import { isFunction, nameOf } from '../../../base/source/syntax-tree.ts'
 import type { FunctionNode } from './test-bodies.ts'
 
 export interface Step {

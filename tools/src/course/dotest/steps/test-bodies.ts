@@ -1,6 +1,6 @@
 /** Finds the functions in a test file that are the bodies of its tests. */
 import type { CallExpression, Node } from 'oxc-parser'
-import { isFunction, nameOf, type Visit } from '../../../sim/diagnose/syntax-tree.ts'
+import { isFunction, nameOf, type Visit } from '../../../base/source/syntax-tree.ts'
 
 /** These run their callback while the tests are being collected. */
 const GROUP = /^(describe|suite)\b|\.forEach$/

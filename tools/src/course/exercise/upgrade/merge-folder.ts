@@ -10,8 +10,11 @@ import {
   resolveImport,
   specifierFor,
 } from '../../../base/parts/imports.ts'
+import {
+  leafDeclarations,
+  parseDeclarations,
+} from '../../../base/source/declarations.ts'
 import { findSyntaxError } from '../../../base/source/definitions.ts'
-import { leafDeclarations, parseDeclarations } from '../declarations.ts'
 import { GIVEN_CODE, parseRecord, withFingerprintsOf } from '../given-code.ts'
 import type { Original } from './archive.ts'
 import { importRepairer } from './imports.ts'

@@ -1,8 +1,5 @@
 /** Merges our changes to one source file into a learner's copy, declaration by declaration. */
 import { findBindings } from '../../../base/source/bindings.ts'
-import { findSyntaxError } from '../../../base/source/definitions.ts'
-import { isWritten } from '../bodies.ts'
-import { withUsed } from '../carry.ts'
 import {
   type Block,
   type Declaration,
@@ -12,7 +9,10 @@ import {
   membersUsedBy,
   parseDeclarations,
   printBlock,
-} from '../declarations.ts'
+} from '../../../base/source/declarations.ts'
+import { findSyntaxError } from '../../../base/source/definitions.ts'
+import { isWritten } from '../bodies.ts'
+import { withUsed } from '../carry.ts'
 import { importedNames, importsOf, withOwnImports } from '../imports.ts'
 import { rename, withPrivateNames, withPublicMembers } from '../rename.ts'
 import { withOwnComments } from './comments.ts'

@@ -4,7 +4,7 @@ import {
   isUnnamed,
   parseDeclarations,
   printWithout,
-} from '../declarations.ts'
+} from '../../../base/source/declarations.ts'
 import { withOwnImports } from '../imports.ts'
 import type { Original } from './archive.ts'
 import { normalize } from './merge-lines.ts'

@@ -9,7 +9,7 @@ import {
   wordsIn,
 } from '../../../base/parts/renamed-identifiers.ts'
 import { pendingWords, RENAMED_WORDS } from '../../../base/parts/renamed-words.ts'
-import { type Visit, walk } from '../../../sim/diagnose/syntax-tree.ts'
+import { type Visit, walk } from '../../../base/source/syntax-tree.ts'
 import { withEdits } from '../rename.ts'
 import type { Original } from './archive.ts'
 

@@ -1,6 +1,13 @@
 /** Walks a TypeScript file, keeping track of the function that each node is in. */
 import { type Node, type PropertyDefinition, parseSync, visitorKeys } from 'oxc-parser'
-import type { Site } from './diagnosis.ts'
+
+/** A location in a source file. */
+export interface Site {
+  readonly method: string
+  /** Relative to the part or to the repository. */
+  readonly file: string
+  readonly line: number
+}
 
 export interface Visit {
   readonly node: Node
