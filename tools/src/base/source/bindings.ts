@@ -1,6 +1,7 @@
 /** Resolves the names in a TypeScript file to their declarations. */
 import { analyze, type Scope } from '@typescript-eslint/scope-manager'
 import { type Program, parseSync, Visitor } from 'oxc-parser'
+import type { TextEdit } from './text.ts'
 
 /** A variable or a class member, with every place that names it. */
 export interface Binding {
@@ -65,6 +66,15 @@ export function findBindings(text: string, file: string): Bindings {
       ...memberUses.flatMap(({ name }) => (memberNames.has(name) ? [] : `this.${name}`)),
     ]),
   }
+}
+
+/** `{ index }` becomes `{ index: newName }`. */
+export function renameEdits({ name, uses }: Binding, to: string): Required<TextEdit>[] {
+  return uses.map(({ offset, isShorthand }) => ({
+    start: offset,
+    end: offset + name.length,
+    text: isShorthand ? `${name}: ${to}` : to,
+  }))
 }
 
 function depthOf({ type, upper }: Scope): number {

@@ -1,12 +1,7 @@
 /** Splits a source file into declarations that can be compared and replaced one by one. */
 import { createHash } from 'node:crypto'
-import {
-  type ClassElement,
-  type Comment,
-  parseSync,
-  type Statement,
-  type TSSignature,
-} from 'oxc-parser'
+import { type Comment, type Node, parseSync } from 'oxc-parser'
+import { declaredName } from './syntax-tree.ts'
 
 /** A top-level statement, or a member of a class or an interface. */
 export interface Declaration {
@@ -23,6 +18,10 @@ export interface Declaration {
   readonly bodyStart: number | null
   /** For a class or an interface. */
   readonly block: Block | null
+  /** Its offset in the text that was parsed. */
+  readonly start: number
+  /** As parsed, without any `export`. */
+  readonly node: Node
 }
 
 /** A file, or a class or an interface. Its text is `head`, the members, then `tail`. */
@@ -31,8 +30,6 @@ export interface Block {
   readonly members: readonly Declaration[]
   readonly tail: string
 }
-
-type Node = Statement | ClassElement | TSSignature
 
 interface Source {
   readonly text: string
@@ -58,6 +55,19 @@ export function leafDeclarations({ members }: Block): Declaration[] {
   return members.flatMap((member) =>
     member.block ? leafDeclarations(member.block) : [member],
   )
+}
+
+/** The top-level declarations, and then the members of classes and interfaces. */
+export function allDeclarations({ members }: Block): Declaration[] {
+  return [...members, ...members.flatMap(({ block }) => block?.members ?? [])]
+}
+
+export function parseLeaves(text: string, file: string): Declaration[] {
+  return leafDeclarations(parseDeclarations(text, file))
+}
+
+export function leavesByName(text: string, file: string): Map<string, Declaration> {
+  return new Map(parseLeaves(text, file).map((leaf) => [leaf.name, leaf]))
 }
 
 /** Prints a block without these declarations and the comments above them. */
@@ -88,6 +98,19 @@ export function membersUsedBy({
   return (text.match(/(?<=\bthis\.)#?[\w$]+/g) ?? []).map((member) => owner + member)
 }
 
+/** The candidates that these declarations use as `this.name`, directly or not. */
+export function membersNeededBy(
+  users: readonly Declaration[],
+  findCandidate: (name: string) => Declaration | undefined,
+): Declaration[] {
+  const found = new Set(users)
+  // A set's iterator also visits what is added during the loop.
+  for (const user of found) {
+    for (const each of membersUsedBy(user).map(findCandidate)) if (each) found.add(each)
+  }
+  return [...found].filter((each) => !users.includes(each))
+}
+
 export function fingerprintOf(code: string): string {
   const tokens = code
     .replaceAll(/\bprivate\b|[\s;#]/g, '')
@@ -110,7 +133,7 @@ function blockOf(
     const endOffset = node.end + (trailing?.[0].length ?? 0)
     const inner = (node.type === 'ExportNamedDeclaration' && node.declaration) || node
     const fingerprint = fingerprintOf(withoutComments(source, node))
-    const name = prefix + (nameOf(inner) ?? fingerprint)
+    const name = prefix + (declaredName(inner) ?? fingerprint)
     const hasMembers =
       inner.type === 'ClassDeclaration' || inner.type === 'TSInterfaceDeclaration'
     const body = bodyOf(inner)
@@ -128,6 +151,8 @@ function blockOf(
             endOffset,
           ])
         : null,
+      start: node.start,
+      node: inner,
     })
     offset = endOffset
   }
@@ -144,14 +169,7 @@ function withoutComments({ text, comments }: Source, { start, end }: Node): stri
   return code + text.slice(offset, end)
 }
 
-function nameOf(node: Node): string | null {
-  const [variable] = node.type === 'VariableDeclaration' ? node.declarations : []
-  const id = variable?.id ?? ('key' in node ? node.key : 'id' in node ? node.id : null)
-  if (id?.type === 'PrivateIdentifier') return `#${id.name}`
-  return id?.type === 'Identifier' ? id.name : null
-}
-
-function bodyOf(node: Node): { readonly start: number } | null {
+function bodyOf(node: Node): Node | null {
   if (node.type === 'FunctionDeclaration') return node.body
   return node.type === 'MethodDefinition' ? node.value.body : null
 }

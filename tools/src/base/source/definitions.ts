@@ -1,9 +1,8 @@
-import {
-  type ClassElement,
-  parseSync,
-  type Statement,
-  type TSSignature,
-} from 'oxc-parser'
+/** The named declarations and tests of a source file, with their lines. */
+import { type Node, parseSync } from 'oxc-parser'
+import { isUnnamed, parseDeclarations } from './declarations.ts'
+import { callOf, nameOf } from './syntax-tree.ts'
+import { lineAt } from './text.ts'
 
 /** A definition in a source file. The line range is 1-based and inclusive. */
 export interface Definition {
@@ -18,14 +17,28 @@ export interface Definition {
 /** Finds the definitions in a TypeScript or .proto file, excluding their comments. */
 export function findDefinitions(text: string, file: string): Definition[] {
   if (file.endsWith('.proto')) return protoDefinitions(text)
-  const { program } = parseSync(file, text)
-  return program.body.flatMap((statement) =>
-    declaredNames(statement).map(({ name, node }) => ({
-      name,
-      kind: kindOf(node),
-      firstLine: lineAt(text, node.start),
-      lastLine: lineAt(text, node.end),
-    })),
+  return parseDeclarations(text, file)
+    .members.flatMap((each) => [each, ...(each.block?.members ?? [])])
+    .flatMap((declaration) => {
+      const { node, start } = declaration
+      const name = isUnnamed(declaration) ? quotedTestName(node) : declaration.name
+      if (name === null) return []
+      const [firstLine, lastLine] = [lineAt(text, start), lineAt(text, node.end)]
+      return { name, kind: kindOf(node), firstLine, lastLine }
+    })
+}
+
+/** The name of the innermost definition that contains a line; empty if there is none. */
+export function nameAt(definitions: readonly Definition[], line: number): string {
+  return (
+    definitions.findLast((d) => d.firstLine <= line && line <= d.lastLine)?.name ?? ''
+  )
+}
+
+/** Leaves out each class and interface whose members are listed. */
+export function innermost(definitions: readonly Definition[]): Definition[] {
+  return definitions.filter(({ name }) =>
+    definitions.every((other) => !other.name.startsWith(`${name}.`)),
   )
 }
 
@@ -37,96 +50,20 @@ export function findSyntaxError(text: string, file: string): string | null {
   return `line ${lineAt(text, error.labels[0]?.start ?? 0)}: ${error.message}`
 }
 
-/** The offsets of a function or method body, including its braces. */
-export interface FunctionBody {
-  /** As in a `Definition`. */
-  readonly name: string
-  readonly start: number
-  readonly end: number
-}
-
-export function findFunctionBodies(text: string, file: string): FunctionBody[] {
-  const { program } = parseSync(file, text)
-  return program.body.flatMap(declaredNames).flatMap(({ name, node }) => {
-    const body = functionBody(node)
-    return body ? [{ name, start: body.start, end: body.end }] : []
-  })
-}
-
-type Node = Statement | ClassElement | TSSignature
-
-interface NamedNode {
-  readonly name: string
-  readonly node: Node
-}
-
-function kindOf(node: Node): Definition['kind'] {
-  const { type } = (node.type === 'ExportNamedDeclaration' && node.declaration) || node
+function kindOf({ type }: Node): Definition['kind'] {
   if (type === 'ClassDeclaration') return 'class'
   if (type === 'PropertyDefinition') return 'field'
   return type.endsWith('Signature') ? 'signature' : 'other'
 }
 
-function functionBody(
-  node: Node,
-): { readonly start: number; readonly end: number } | null {
-  if (node.type === 'ExportNamedDeclaration') {
-    return node.declaration ? functionBody(node.declaration) : null
-  }
-  if (node.type === 'FunctionDeclaration') return node.body
-  return node.type === 'MethodDefinition' ? node.value.body : null
-}
-
-function declaredNames(statement: Statement): NamedNode[] {
-  const isExport = statement.type === 'ExportNamedDeclaration'
-  const definition = (isExport && statement.declaration) || statement
-  const toNamedNode = (name: string) => ({ name, node: statement })
-  switch (definition.type) {
-    case 'ClassDeclaration':
-    case 'TSInterfaceDeclaration': {
-      const name = definition.id?.name ?? ''
-      return [
-        toNamedNode(name),
-        ...definition.body.body.flatMap((m) => classMember(name, m)),
-      ]
-    }
-    case 'FunctionDeclaration':
-    case 'TSTypeAliasDeclaration':
-      return definition.id ? [toNamedNode(definition.id.name)] : []
-    case 'VariableDeclaration':
-      return definition.declarations.flatMap(({ id }) =>
-        id.type === 'Identifier' ? [toNamedNode(id.name)] : [],
-      )
-    case 'ExpressionStatement': {
-      const title = testTitle(definition.expression)
-      return title === null ? [] : [toNamedNode(`'${title}'`)]
-    }
-    default:
-      return []
-  }
-}
-
-function classMember(owner: string, node: ClassElement | TSSignature): NamedNode[] {
-  if (!('key' in node)) return []
-  const { key } = node
-  if (key.type === 'PrivateIdentifier') return [{ name: `${owner}.#${key.name}`, node }]
-  return key.type === 'Identifier' ? [{ name: `${owner}.${key.name}`, node }] : []
-}
-
-/** Extracts the name from a call such as test('a leader …', …). */
-function testTitle(
-  call: Extract<Statement, { type: 'ExpressionStatement' }>['expression'],
-): string | null {
-  if (call.type !== 'CallExpression' || call.callee.type !== 'Identifier') return null
-  if (!['test', 'scenario'].includes(call.callee.name)) return null
+/** Extracts the name from a statement such as test('a leader …', …). */
+function quotedTestName(statement: Node): string | null {
+  const call = callOf(statement)
+  if (!call || !['test', 'scenario'].includes(nameOf(call.callee) ?? '')) return null
   const [first] = call.arguments
   return first?.type === 'Literal' && typeof first.value === 'string'
-    ? first.value
+    ? `'${first.value}'`
     : null
-}
-
-function lineAt(text: string, offset: number): number {
-  return text.slice(0, offset).split('\n').length
 }
 
 /** Assumes that messages, services and their closing braces are not indented. */

@@ -1,5 +1,12 @@
 /** Walks a TypeScript file, keeping track of the function that each node is in. */
-import { type Node, type PropertyDefinition, parseSync, visitorKeys } from 'oxc-parser'
+import {
+  type CallExpression,
+  type Node,
+  type PropertyDefinition,
+  parseSync,
+  visitorKeys,
+} from 'oxc-parser'
+import { lineAt } from './text.ts'
 
 /** A location in a source file. */
 export interface Site {
@@ -20,11 +27,7 @@ export function walk(text: string, file: string): Visit[] {
   const { program, errors } = parseSync(file, text)
   const visits: Visit[] = []
   const enter = (node: Node, parent: Visit | null, method: string): void => {
-    const site = () => ({
-      method,
-      file,
-      line: text.slice(0, node.start).split('\n').length,
-    })
+    const site = () => ({ method, file, line: lineAt(text, node.start) })
     const visit = { node, parent, site }
     visits.push(visit)
     const innerMethod = definedName(node) ?? method
@@ -90,6 +93,10 @@ export function isFunction(node: Node | null): boolean {
   return node?.type.includes('Function') ?? false
 }
 
+export function isLoop(node: Node): node is Node & { readonly body: Node } {
+  return /^(For|ForIn|ForOf|While|DoWhile)Statement$/.test(node.type)
+}
+
 /** @returns null unless the node defines a named function, method or field. */
 function definedName(node: Node): string | null {
   switch (node.type) {
@@ -108,6 +115,20 @@ function definedName(node: Node): string | null {
 export function nameOf(key: Node | null): string | null {
   if (key?.type === 'PrivateIdentifier') return `#${key.name}`
   return key?.type === 'Identifier' ? key.name : null
+}
+
+/** For a statement that declares several variables, this is the first one's name. */
+export function declaredName(node: Node): string | null {
+  const [variable] = node.type === 'VariableDeclaration' ? node.declarations : []
+  return nameOf(
+    variable?.id ?? ('key' in node ? node.key : 'id' in node ? node.id : null),
+  )
+}
+
+/** The node if it is a call, or else the call that a statement consists of. */
+export function callOf(node: Node): CallExpression | null {
+  const inner = node.type === 'ExpressionStatement' ? node.expression : node
+  return inner.type === 'CallExpression' ? inner : null
 }
 
 export function childrenOf(node: Node): Node[] {

@@ -6,10 +6,13 @@ import { editedSources } from '../../base/parts/edited.ts'
 import {
   type Declaration,
   leafDeclarations,
+  leavesByName,
   memberName,
   parseDeclarations,
+  parseLeaves,
   printBlock,
 } from '../../base/source/declarations.ts'
+import { lineAt } from '../../base/source/text.ts'
 import { type Renames, rename, withPrivateNames } from '../exercise/rename.ts'
 import { patchBlock } from '../exercise/solution-patcher.ts'
 
@@ -38,18 +41,15 @@ function compare(root: string, part: string, path: string, commit: string): Edit
   const edited = parseDeclarations(text, path)
   const committed = withPrivateNames(textAt(root, commit, `./${path}`) ?? '', text, path)
   const renamed = rename(committed, path, findRenames(committed, text, path))
-  const leaves = leafDeclarations(parseDeclarations(renamed, path))
-  const originals = new Map(leaves.map((leaf) => [leaf.name, leaf]))
+  const originals = leavesByName(renamed, path)
   const changed = leafDeclarations(edited).filter(({ name, key, fingerprint }) => {
     const original = originals.get(name)
     return original?.key === key && original.fingerprint !== fingerprint
   })
   const symbolOf = ({ name }: Declaration) => `${path.slice(part.length + 1)}#${name}`
-  const lineOf = (leaf: Declaration) =>
-    text.slice(0, text.indexOf(leaf.text)).split('\n').length
   return {
     locations: new Map(
-      changed.map((leaf) => [symbolOf(leaf), `${path}:${lineOf(leaf)}`]),
+      changed.map((leaf) => [symbolOf(leaf), `${path}:${lineAt(text, leaf.start)}`]),
     ),
     revert(symbols) {
       const isReverted = (leaf: Declaration) =>
@@ -67,7 +67,7 @@ function compare(root: string, part: string, path: string, commit: string): Edit
  */
 function findRenames(committed: string, text: string, path: string): Renames {
   const namesIn = (source: string): string[] =>
-    leafDeclarations(parseDeclarations(source, path)).map(({ name }) => name)
+    parseLeaves(source, path).map(({ name }) => name)
   const [before, after] = [namesIn(committed), namesIn(text)]
   const added = after.filter((name) => !before.includes(name)).map(memberName)
   const editedLines = new Set(text.split('\n').map((line) => line.trim()))

@@ -5,10 +5,9 @@ import { listFilesRecursively } from '../../base/parts/files.ts'
 import {
   type Declaration,
   fingerprintOf,
-  leafDeclarations,
   memberName,
   membersUsedBy,
-  parseDeclarations,
+  parseLeaves,
 } from '../../base/source/declarations.ts'
 import { isWritten } from './bodies.ts'
 import { helperOwners, parseSymbol } from './plan.ts'
@@ -126,7 +125,7 @@ function declarationsIn(folder: string): Declaration[] {
     .filter((file) => file.endsWith('.ts'))
     .flatMap((file) => {
       const text = readText(join(folder, 'src', file))
-      return leafDeclarations(parseDeclarations(text, file))
+      return parseLeaves(text, file)
     })
     .map((each) => ({ ...each, text: each.text.replaceAll(COMMENT_PATTERN, '') }))
 }

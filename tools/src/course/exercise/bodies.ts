@@ -1,20 +1,33 @@
 /** Extracts, replaces and stubs out the bodies of functions and methods. */
 
-import { type FunctionBody, findFunctionBodies } from '../../base/source/definitions.ts'
+import { isUnnamed, parseLeaves } from '../../base/source/declarations.ts'
+import { withEdits } from '../../base/source/text.ts'
 import { STUB_PREFIX } from '../../sim/diagnose/stub.ts'
 import { parseSymbol, type SymbolToWrite, shortName } from './plan.ts'
 
 /** The width of a comment, including its indentation. */
 const MAX_COLUMNS = 89
 
-/** Maps each function's name to its body, braces included. */
+/** The body of a function or method, braces included. */
+export interface Body {
+  /** Like `ConsensusModule.submit`. */
+  readonly name: string
+  readonly text: string
+  readonly start: number
+  readonly end: number
+}
+
+export function findBodies(text: string, file: string): Body[] {
+  return parseLeaves(text, file).flatMap((leaf) => {
+    if (leaf.bodyStart === null || isUnnamed(leaf)) return []
+    const [start, end] = [leaf.start + leaf.bodyStart, leaf.node.end]
+    return { name: leaf.name, text: text.slice(start, end), start, end }
+  })
+}
+
+/** Maps each function's name to its body. */
 export function bodyTexts(text: string, file: string): Map<string, string> {
-  return new Map(
-    findFunctionBodies(text, file).map(({ name, start, end }) => [
-      name,
-      text.slice(start, end),
-    ]),
-  )
+  return new Map(findBodies(text, file).map((body) => [body.name, body.text]))
 }
 
 /** The statement that a stub throws with. */
@@ -33,11 +46,11 @@ export function replaceBodies(
   file: string,
   bodies: ReadonlyMap<string, string>,
 ): string {
-  const targets = findFunctionBodies(text, file).filter(({ name }) => bodies.has(name))
-  // From the end, so that the positions of earlier bodies stay valid.
-  return targets.toReversed().reduce((result, { name, start, end }) => {
-    return result.slice(0, start) + bodies.get(name) + result.slice(end)
-  }, text)
+  const edits = findBodies(text, file).map((body) => ({
+    ...body,
+    text: bodies.get(body.name) ?? body.text,
+  }))
+  return withEdits(text, edits)
 }
 
 /**
@@ -49,15 +62,12 @@ export function stubOutBodies(
   file: string,
   symbols: readonly SymbolToWrite[],
 ): string {
-  const bodies = new Map(findFunctionBodies(text, file).map((body) => [body.name, body]))
-  const stubs = symbols.map((symbol): [string, string] => {
+  const bodies = findBodies(text, file)
+  const stubs = symbols.map((symbol) => {
     const { name } = parseSymbol(symbol.symbol)
-    const body = bodies.get(name)
+    const body = bodies.findLast((each) => each.name === name)
     if (!body) throw new Error(`${file} has no function or method ${name}`)
-    return [
-      name,
-      stubFor(symbol, text.slice(body.start, body.end), indentationAt(text, body)),
-    ]
+    return [name, stubFor(symbol, body.text, indentationAt(text, body))] as const
   })
   return replaceBodies(text, file, new Map(stubs))
 }
@@ -89,7 +99,7 @@ function stubFor(
 }
 
 /** The indentation of the line on which a body ends, which is the definition's. */
-function indentationAt(text: string, { end }: FunctionBody): string {
+function indentationAt(text: string, { end }: Body): string {
   const line = text.slice(text.lastIndexOf('\n', end - 1) + 1, end)
   return /^ */.exec(line)?.[0] ?? ''
 }

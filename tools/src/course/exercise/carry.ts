@@ -21,7 +21,7 @@ import {
   withoutTodos,
   withStartingPoint,
 } from './marks.ts'
-import { type Renames, rename, withPrivateNames, withPublicMembers } from './rename.ts'
+import { findCollisions, rename, withPrivateNames, withPublicMembers } from './rename.ts'
 
 /** The versions of one file. */
 export interface FileVersions {
@@ -65,13 +65,17 @@ type Blocks = Readonly<Record<keyof DeclarationVersions, Block>>
 const DEFAULT_PARTS: PartPair = { from: 'the previous part', to: 'this part' }
 
 export function carryFile(versions: FileVersions): CarriedFile {
-  const { file } = versions
+  const { file, parts = DEFAULT_PARTS, released = new Set<string>() } = versions
   const parse = (text: string) => parseDeclarations(text, file)
   const own = withPublicMembers(versions.own, versions.after, file)
   const parseSolution = (text: string) => parse(withPrivateNames(text, own, file))
   const [before, after] = [parseSolution(versions.before), parseSolution(versions.after)]
-  const merger = new Merger(versions)
-  const renames = merger.collisions(parse(own), before, after)
+  const merger = new Merger({ ...versions, parts, released })
+  const renames = findCollisions(
+    { own: parse(own), before, after },
+    ({ fingerprint }) => released.has(fingerprint),
+    suffixFor(parts),
+  )
   const student = parse(rename(own, file, renames))
   const merged = merger.merge({
     own: withEditsPaired(student, before),
@@ -93,46 +97,13 @@ class Merger {
     begun: [],
     dropped: [],
   }
-  private readonly file: string
-  private readonly parts: PartPair
-  private readonly releasedFingerprints: ReadonlySet<string>
+  private readonly versions: FileVersions &
+    Required<Pick<FileVersions, 'parts' | 'released'>>
   private readonly importedSymbols: readonly string[]
-  private readonly reasonsFor: FileVersions['reasonsFor']
-  private readonly reworded: readonly string[]
 
-  constructor(versions: FileVersions) {
-    const { parts = DEFAULT_PARTS, released = new Set<string>() } = versions
+  constructor(versions: Merger['versions']) {
+    this.versions = versions
     this.importedSymbols = importedNames(versions.exercise, versions.file)
-    this.file = versions.file
-    this.parts = parts
-    this.releasedFingerprints = released
-    this.reasonsFor = versions.reasonsFor
-    this.reworded = versions.reworded ?? []
-  }
-
-  /** New names for the student's helpers that clash with what the later part adds. */
-  collisions(student: Block, before: Block, after: Block): Renames {
-    const declarationsOf = (block: Block) => [
-      ...block.members,
-      ...leafDeclarations(block),
-    ]
-    const declares = (block: Block, name: string) =>
-      declarationsOf(block).some((d) => d.name === name)
-    const suffix = suffixFor(this.parts)
-    return new Map(
-      declarationsOf(student)
-        .filter(
-          ({ name }) => declares(after, name) || this.importedSymbols.includes(name),
-        )
-        .filter(({ name }) => !declares(before, name))
-        .filter(({ fingerprint }) => !this.releasedFingerprints.has(fingerprint))
-        .filter(({ name, fingerprint }) =>
-          declarationsOf(after).every(
-            (d) => d.name !== name || d.fingerprint !== fingerprint,
-          ),
-        )
-        .map(({ name }) => [name, memberName(name) + suffix]),
-    )
   }
 
   merge(blocks: Blocks): Block {
@@ -171,17 +142,17 @@ class Merger {
         return own.fingerprint === after.fingerprint
           ? withoutTodos(own.text)
           : after.text
-      return isStub ? withStartingPoint(versions, this.parts) : exercise.text
+      return isStub ? withStartingPoint(versions, this.versions.parts) : exercise.text
     }
     const inlined = withInlinedHelpers(versions, siblings)
-    const isReworded = this.reworded.includes(own.name.replace('#', ''))
+    const isReworded = this.versions.reworded?.includes(own.name.replace('#', ''))
     if (isReworded || inlined.before.fingerprint === inlined.after.fingerprint) {
       this.report('own', own)
       return own.text
     }
     this.report('changed', own)
     if (isStub) this.report('begun', own)
-    return withMark(inlined, this.parts, this.reasonsFor?.(own.name))
+    return withMark(inlined, this.versions.parts, this.versions.reasonsFor?.(own.name))
   }
 
   /** Puts each of the student's additions after the declaration that it followed. */
@@ -208,7 +179,7 @@ class Merger {
         if (isStudentCode) this.report('dropped', declaration)
       } else if (additions.has(declaration)) {
         members.splice(insertAt++, 0, declaration)
-        if (!this.releasedFingerprints.has(declaration.fingerprint))
+        if (!this.versions.released.has(declaration.fingerprint))
           this.report('own', declaration)
       }
     }
@@ -216,14 +187,14 @@ class Merger {
 
   /** Code of ours that we have since removed stays only if the student's code needs it. */
   private additionsIn(own: Block, before: Block): Set<Declaration> {
-    const isOwn = (d: Declaration) => !this.releasedFingerprints.has(d.fingerprint)
+    const isOwn = (d: Declaration) => !this.versions.released.has(d.fingerprint)
     const extras = own.members.filter(
       (d) => !findMember(before, d) && !this.importedSymbols.includes(d.name),
     )
     // A line like `readonly id: number` proves nothing, since many interfaces have it.
     const isEditedInterface =
       /^(export )?interface /.test(own.head) &&
-      parseDeclarations(printBlock(own), this.file).members.some(isOwn)
+      parseDeclarations(printBlock(own), this.versions.file).members.some(isOwn)
     if (isEditedInterface) return new Set(extras)
     const used = withUsed(leafDeclarations(own).filter(isOwn), extras)
     return new Set(extras.filter((d) => isOwn(d) || used.has(d)))
@@ -232,14 +203,14 @@ class Merger {
   private report(outcome: keyof Merger['names'], declaration: Declaration): void {
     const [firstLine] = declaration.text.split('\n')
     this.names[outcome].push(
-      isUnnamed(declaration) ? `\`${firstLine}\` in ${this.file}` : declaration.name,
+      isUnnamed(declaration)
+        ? `\`${firstLine}\` in ${this.versions.file}`
+        : declaration.name,
     )
   }
 
   private isTutorialCode({ fingerprint }: Declaration, before: Declaration): boolean {
-    return (
-      fingerprint === before.fingerprint || this.releasedFingerprints.has(fingerprint)
-    )
+    return fingerprint === before.fingerprint || this.versions.released.has(fingerprint)
   }
 }
 

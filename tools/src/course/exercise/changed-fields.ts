@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { readText } from '../../base/cli/read-text.ts'
-import { findDefinitions } from '../../base/source/definitions.ts'
+import { findDefinitions, nameAt } from '../../base/source/definitions.ts'
 import { type PartPair, withTodoAbove } from './marks.ts'
 import { findMemberUses } from './member-uses.ts'
 import { parseSymbol, plansUpTo } from './plan.ts'
@@ -37,7 +37,7 @@ export function markChangedFields(
       if (use.name.replace('#', '') !== name) continue
       if (!new RegExp(`^(?:${followedBy})`).test(text.slice(use.node.end))) continue
       const { line } = use.parent.site()
-      const user = definitions.findLast(({ firstLine }) => firstLine <= line)?.name ?? ''
+      const user = nameAt(definitions, line)
       if (user !== use.name && ownNames.includes(user)) usersByLine.set(line, user)
     }
     if (usersByLine.size === 0) return []

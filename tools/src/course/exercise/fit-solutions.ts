@@ -1,9 +1,8 @@
 /** Fits our versions of some methods into a student's files, without changing the folder. */
 
 import {
-  type Declaration,
-  leafDeclarations,
-  membersUsedBy,
+  leavesByName,
+  membersNeededBy,
   parseDeclarations,
   printWithout,
 } from '../../base/source/declarations.ts'
@@ -101,22 +100,13 @@ function withDependencies(
   solution: string,
   { name, file }: Target,
 ): string {
-  const declarationsIn = (source: string): Map<string, Declaration> =>
-    new Map(leafDeclarations(parseDeclarations(source, file)).map((d) => [d.name, d]))
-  const [own, ours] = [declarationsIn(text), declarationsIn(solution)]
+  const [own, ours] = [leavesByName(text, file), leavesByName(solution, file)]
   const [ownMethod, ourMethod] = [own.get(name), ours.get(name)]
   if (!ownMethod?.bodyStart || !ourMethod) return withOwnImports(text, solution, file)
-  const needed = new Set([ourMethod])
-  // A set's iterator also visits what is added during the loop.
-  for (const method of needed) {
-    for (const used of membersUsedBy(method)) {
-      const helper = ours.get(used)
-      if (helper?.bodyStart && !own.has(used)) needed.add(helper)
-    }
-  }
-  const code = [...needed]
-    .map((each, i) => (i > 0 ? each.lead : '') + each.text)
-    .join('')
+  const helpers = membersNeededBy([ourMethod], (used) =>
+    ours.get(used)?.bodyStart && !own.has(used) ? ours.get(used) : undefined,
+  )
+  const code = ourMethod.text + helpers.map((each) => each.lead + each.text).join('')
   const replaced = text.replace(ownMethod.text, () => code)
   return withOwnImports(replaced, solution, file)
 }

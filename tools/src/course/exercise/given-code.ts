@@ -4,8 +4,8 @@ import { join } from 'node:path'
 import { readText } from '../../base/cli/read-text.ts'
 import type { Files } from '../../base/parts/files.ts'
 import {
+  allDeclarations,
   type Declaration,
-  leafDeclarations,
   parseDeclarations,
 } from '../../base/source/declarations.ts'
 import { STUB_PREFIX } from '../../sim/diagnose/stub.ts'
@@ -53,7 +53,9 @@ function printRecord(fingerprints: readonly string[]): string {
 }
 
 export function fingerprintsOfFile(text: string, file: string): string[] {
-  return declarationsOf(text, file).map(({ fingerprint }) => fingerprint)
+  return allDeclarations(parseDeclarations(text, file)).map(
+    ({ fingerprint }) => fingerprint,
+  )
 }
 
 /**
@@ -64,7 +66,7 @@ export function findGivenCode(
   given: ReadonlySet<string>,
   { file, text, moved }: Readonly<Record<'file' | 'text' | 'moved', string>>,
 ): string[] {
-  const declarations = declarationsOf(text, file)
+  const declarations = allDeclarations(parseDeclarations(text, file))
   const fingerprintsIn = (version: string): string[] =>
     version === text
       ? declarations.map(({ fingerprint }) => fingerprint)
@@ -78,9 +80,4 @@ export function findGivenCode(
   }
   const verdicts = declarations.map(isGiven)
   return fingerprintsIn(moved).filter((_, i) => verdicts[i])
-}
-
-function declarationsOf(text: string, file: string): Declaration[] {
-  const block = parseDeclarations(text, file)
-  return [...block.members, ...leafDeclarations(block)]
 }

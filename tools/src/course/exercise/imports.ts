@@ -2,6 +2,7 @@
 import { type ImportDeclaration, parseSync } from 'oxc-parser'
 import { parseDeclarations } from '../../base/source/declarations.ts'
 import { walk } from '../../base/source/syntax-tree.ts'
+import { withEdits } from '../../base/source/text.ts'
 
 /** Whether a module no longer exports a name. */
 export type IsGone = (specifier: string, name: string) => boolean
@@ -49,11 +50,10 @@ export function withOwnImports(
       return `${keyword} ${clause} from '${source.value}'`
     })
   })
-  const insertAt = existing[0]?.start ?? 0
-  return (
-    text.slice(0, insertAt) +
-    addedImports.map((line) => `${line}\n`).join('') +
-    text.slice(insertAt)
+  const start = existing[0]?.start ?? 0
+  return withEdits(
+    text,
+    addedImports.map((line) => ({ start, text: `${line}\n` })),
   )
 }
 
@@ -63,13 +63,15 @@ export function withGoneImportsErased(
   file: string,
   isGone: IsGone,
 ): string {
-  return parseSync(file, text)
-    .module.staticImports.flatMap(({ moduleRequest, entries }) =>
-      entries.flatMap(({ isType, importName: { name, start } }) =>
-        !isType && name && isGone(moduleRequest.value, name) ? (start ?? []) : [],
-      ),
-    )
-    .reduceRight((result, at) => `${result.slice(0, at)}type ${result.slice(at)}`, text)
+  const { staticImports } = parseSync(file, text).module
+  const edits = staticImports.flatMap(({ moduleRequest, entries }) =>
+    entries.flatMap(({ isType, importName: { name, start } }) =>
+      !isType && name && start && isGone(moduleRequest.value, name)
+        ? { start, text: 'type ' }
+        : [],
+    ),
+  )
+  return withEdits(text, edits)
 }
 
 /** The names that may refer to an import. Strings, comments and properties don't. */

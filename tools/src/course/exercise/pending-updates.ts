@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { readText } from '../../base/cli/read-text.ts'
-import { findFunctionBodies } from '../../base/source/definitions.ts'
-import { isWritten } from './bodies.ts'
+import { lineAt } from '../../base/source/text.ts'
+import { findBodies, isWritten } from './bodies.ts'
 import { listSourceFiles } from './carry-folder.ts'
 import { needsUpdate } from './marks.ts'
 
@@ -21,11 +21,9 @@ export function pendingUpdates(folder: string): PendingUpdate[] {
   return listSourceFiles(folder).flatMap((file) => {
     const text = readText(join(folder, file))
     if (isWritten(text)) return []
-    return findFunctionBodies(text, file).flatMap(({ name, start, end }) => {
-      const body = text.slice(start, end)
+    return findBodies(text, file).flatMap(({ name, start, text: body }) => {
       const isPending = needsUpdate(body) || (name.includes('#') && !isWritten(body))
-      const line = text.slice(0, start).split('\n').length
-      return isPending ? [{ file, name, line }] : []
+      return isPending ? [{ file, name, line: lineAt(text, start) }] : []
     })
   })
 }

@@ -1,25 +1,23 @@
 /** Renames declarations, so that a student's code and ours can share a file. */
 
-import { type Binding, findBindings } from '../../base/source/bindings.ts'
+import { type Binding, findBindings, renameEdits } from '../../base/source/bindings.ts'
 import {
+  allDeclarations,
   type Block,
   type Declaration,
-  leafDeclarations,
+  leavesByName,
   memberName,
   parseDeclarations,
+  parseLeaves,
   printBlock,
 } from '../../base/source/declarations.ts'
 import { nameOf } from '../../base/source/syntax-tree.ts'
+import { type TextEdit, withEdits } from '../../base/source/text.ts'
+import { importedNames } from './imports.ts'
 import { findMemberUses, type MemberUse } from './member-uses.ts'
 
 /** New names without their class, by old names like `ConsensusModule.electionTimer`. */
 export type Renames = ReadonlyMap<string, string>
-
-interface Edit {
-  readonly start: number
-  readonly end: number
-  readonly text: string
-}
 
 /** Renames top-level declarations and members, along with their uses. */
 export function rename(text: string, file: string, renames: Renames): string {
@@ -30,7 +28,7 @@ export function rename(text: string, file: string, renames: Renames): string {
     declared.filter(({ depth }) => depth === 0).map(({ uses }) => uses[0]?.offset),
   )
   const variables = declared.filter(({ uses }) => topLevel.has(uses[0]?.offset))
-  const renamed = withEdits(text, variableEdits(variables, renames))
+  const renamed = withRenames(text, variableEdits(variables, renames))
   // In a second pass, since `{ limit } = other` can name both a variable and a member.
   const memberRenames = new Map(
     [...renames].map(([name, to]) => [
@@ -38,7 +36,7 @@ export function rename(text: string, file: string, renames: Renames): string {
       to,
     ]),
   )
-  return withEdits(
+  return withRenames(
     renamed,
     findMemberUses(renamed, file).flatMap((use) =>
       memberEdits(renamed, use, memberRenames),
@@ -66,22 +64,17 @@ export function renameRedeclared(
   const clashes = bindingsIn(text).filter(
     (each) => each.depth === bodyDepth && renames.has(each.name),
   )
-  const renamed = withEdits(open + text, variableEdits(clashes, renames))
+  const renamed = withRenames(open + text, variableEdits(clashes, renames))
   return {
     body: renamed.slice(open.length + (bodyStart ?? 0)),
     names: clashes.map((each) => each.name),
   }
 }
 
-function variableEdits(variables: readonly Binding[], renames: Renames): Edit[] {
-  return variables.flatMap(({ name, uses }) => {
-    const to = renames.get(name)
-    if (to === undefined) return []
-    return uses.map(({ offset, isShorthand }) => ({
-      start: offset,
-      end: offset + name.length,
-      text: isShorthand ? `${name}: ${to}` : to,
-    }))
+function variableEdits(variables: readonly Binding[], renames: Renames): TextEdit[] {
+  return variables.flatMap((variable) => {
+    const to = renames.get(variable.name)
+    return to === undefined ? [] : renameEdits(variable, to)
   })
 }
 
@@ -89,7 +82,7 @@ function memberEdits(
   text: string,
   { name, node, parent }: MemberUse,
   renames: Renames,
-): Edit[] {
+): TextEdit[] {
   const to = renames.get(name)
   if (to === undefined) return []
   const { start, end } = node
@@ -109,7 +102,7 @@ function privateDestructuring(
   text: string,
   { name, parent }: MemberUse,
   renames: Renames,
-): Edit[] {
+): TextEdit[] {
   const declarator = parent.parent?.parent?.node
   if (declarator?.type !== 'VariableDeclarator') return []
   const { id, init } = declarator
@@ -122,14 +115,35 @@ function privateDestructuring(
   return [{ start, end, text: `{ ${fields.join(', ')} }` }]
 }
 
-/** Edits with the same start count once. */
-export function withEdits(text: string, edits: readonly Edit[]): string {
-  return [...new Map(edits.map((edit) => [edit.start, edit])).values()]
-    .sort((a, b) => b.start - a.start)
-    .reduce(
-      (result, edit) => result.slice(0, edit.start) + edit.text + result.slice(edit.end),
-      text,
-    )
+/** A shorthand is both a key and a value, so edits with the same start count once. */
+export function withRenames(text: string, edits: readonly TextEdit[]): string {
+  return withEdits(text, [...new Map(edits.map((edit) => [edit.start, edit])).values()])
+}
+
+/**
+ * New names for what a student has added, if our later version has added the same name.
+ * @param isOurs whether we gave the student this declaration, though `before` lacks it.
+ */
+export function findCollisions(
+  { own, before, after }: Readonly<Record<'own' | 'before' | 'after', Block>>,
+  isOurs: (declaration: Declaration) => boolean,
+  suffix: string,
+): Renames {
+  const named = (block: Block, name: string) =>
+    allDeclarations(block).filter((each) => each.name === name)
+  const imported = importedNames(after.head, 'a.ts')
+  const collides = ({ name, fingerprint }: Declaration): boolean => {
+    const ours = named(after, name).map((each) => each.fingerprint)
+    return imported.includes(name) || (ours.length > 0 && !ours.includes(fingerprint))
+  }
+  return new Map(
+    allDeclarations(own)
+      .filter(
+        (each) =>
+          named(before, each.name).length === 0 && !isOurs(each) && collides(each),
+      )
+      .map(({ name }) => [name, memberName(name) + suffix]),
+  )
 }
 
 /** Our version of a file, adapted to the members that a student has made `#private`. */
@@ -139,8 +153,11 @@ export function withPrivateNames(
   file: string,
 ): string {
   if (!student.includes('this.#')) return solution
-  const parse = (text: string) => parseDeclarations(text, file)
-  return rename(solution, file, privateRenames(parse(student), parse(solution)))
+  const own = leavesByName(student, file)
+  const renames = parseLeaves(solution, file)
+    .filter(({ name }) => !own.has(name) && own.has(name.replace('.', '.#')))
+    .map(({ name }) => [name, `#${memberName(name)}`] as const)
+  return rename(solution, file, new Map(renames))
 }
 
 /**
@@ -152,14 +169,13 @@ export function withPublicMembers(
   solution: string,
   file: string,
 ): string {
-  const leavesOf = (text: string) => leafDeclarations(parseDeclarations(text, file))
   const isPrivate = ({ text }: Declaration) => text.startsWith('private ')
   const publicNames = new Set(
-    leavesOf(solution)
+    parseLeaves(solution, file)
       .filter((leaf) => !isPrivate(leaf))
       .map(({ name }) => name),
   )
-  const ownNames = leavesOf(student).map(({ name }) => name)
+  const ownNames = parseLeaves(student, file).map(({ name }) => name)
   const renames = ownNames.flatMap((name): [string, string][] => {
     const plain = name.replace('.#', '.')
     const isHidden = publicNames.has(plain) && !ownNames.includes(plain)
@@ -175,15 +191,5 @@ export function withPublicMembers(
   })
   return printBlock(
     publish(parseDeclarations(rename(student, file, new Map(renames)), file)),
-  )
-}
-
-/** Our members that a student has turned into `#private` ones. */
-function privateRenames(student: Block, solution: Block): Renames {
-  const names = new Set(leafDeclarations(student).map(({ name }) => name))
-  return new Map(
-    leafDeclarations(solution)
-      .filter(({ name }) => !names.has(name) && names.has(name.replace('.', '.#')))
-      .map(({ name }) => [name, `#${memberName(name)}`]),
   )
 }

@@ -10,7 +10,8 @@ import {
   type Block,
   type Declaration,
   leafDeclarations,
-  membersUsedBy,
+  leavesByName,
+  membersNeededBy,
   parseDeclarations,
   printBlock,
 } from '../../base/source/declarations.ts'
@@ -60,8 +61,7 @@ export class SolutionPatcher {
       const text = path === null ? null : readText(join(folder, path))
       if (path === null || text === null || findSyntaxError(text, path)) return []
       const reference = withPrivateNames(readText(join(root, part, file)), text, file)
-      const leaves = leafDeclarations(parseDeclarations(reference, file))
-      const solution = new Map(leaves.map((leaf) => [leaf.name, leaf]))
+      const solution = leavesByName(reference, file)
       const student = parseDeclarations(text, path)
       return [{ file, path: join(folder, path), student, solution }]
     })
@@ -126,7 +126,7 @@ export function patchBlock(
   isReplaced: (declaration: Declaration) => boolean,
   print: (declaration: Declaration) => string = onOneLine,
 ): Block {
-  const needed = new Set<Declaration>()
+  const swappedIn = new Set<Declaration>()
   const members = block.members.map((student) => {
     if (student.block) {
       return {
@@ -136,20 +136,16 @@ export function patchBlock(
     }
     const reference = solution.get(student.name)
     if (!reference || !isReplaced(student)) return student
-    needed.add(reference)
+    swappedIn.add(reference)
     // The signature comes along, since the student may have renamed a parameter.
     const padding = '\n'.repeat(student.text.split('\n').length - 1)
     return { ...student, text: print(reference) + padding }
   })
   // Our methods may use members that the student has renamed or deleted.
   const present = new Set(block.members.map(({ name }) => name))
-  for (const declaration of needed) {
-    for (const name of membersUsedBy(declaration)) {
-      const reference = solution.get(name)
-      if (reference && !present.has(name)) needed.add(reference)
-    }
-  }
-  const absent = [...needed].filter(({ name }) => !present.has(name))
+  const absent = membersNeededBy([...swappedIn], (name) =>
+    present.has(name) ? undefined : solution.get(name),
+  )
   const head = block.head + absent.map((each) => `${print(each)};`).join('')
   return { ...block, head, members }
 }

@@ -5,10 +5,10 @@ import { createTempDir, removeIfPossible } from '../../base/cli/cleanup.ts'
 import { copyRecursively } from '../../base/cli/files.ts'
 import { readText } from '../../base/cli/read-text.ts'
 import { listFilesRecursively } from '../../base/parts/files.ts'
-import { findFunctionBodies } from '../../base/source/definitions.ts'
+import { lineAt } from '../../base/source/text.ts'
 import { STUB_PREFIX } from '../../sim/diagnose/stub.ts'
 import { findTypeErrors, runTypeChecker } from '../../sim/diagnose/type-errors.ts'
-import { bodyTexts, isWritten, replaceBodies } from './bodies.ts'
+import { bodyTexts, findBodies, isWritten, replaceBodies } from './bodies.ts'
 import { hasOwnCode, withTodoAbove } from './marks.ts'
 
 export interface TypeErrorLocation {
@@ -66,16 +66,12 @@ export function markTypeErrors(root: string, folder: string, part: string): numb
   let markCount = 0
   for (const { file, line, message } of errors) {
     const text = readText(join(folder, file))
-    const textAbove = text
-      .split('\n')
-      .slice(0, line - 1)
-      .join('\n')
-    const isInStub = findFunctionBodies(text, file).some(
-      ({ start, end }) =>
-        start < textAbove.length &&
-        textAbove.length < end &&
-        !isWritten(text.slice(start, end)) &&
-        !hasOwnCode(text.slice(start, end)),
+    const isInStub = findBodies(text, file).some(
+      ({ start, end, text: body }) =>
+        lineAt(text, start) < line &&
+        line <= lineAt(text, end) &&
+        !isWritten(body) &&
+        !hasOwnCode(body),
     )
     if (isInStub) continue
     writeFileSync(join(folder, file), withTodoAbove(text, line, { to: part }, message))

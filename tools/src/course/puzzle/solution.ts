@@ -4,7 +4,11 @@ import { join } from 'node:path'
 import { diffLines } from 'diff'
 import { ROOT } from '../../base/cli/root.ts'
 import { applyBug, type GalleryBug } from '../../base/parts/gallery-bugs.ts'
-import { type Definition, findDefinitions } from '../../base/source/definitions.ts'
+import {
+  type Definition,
+  findDefinitions,
+  innermost,
+} from '../../base/source/definitions.ts'
 import { containsLine, type PuzzleSolution } from './judge.ts'
 
 /** @throws UsageError if the bug's diff no longer applies. */
@@ -94,11 +98,7 @@ function functionsAt(
   definitions: readonly Definition[],
 ): Definition[] {
   // A whole class is too vague, and its methods are listed separately.
-  const innermost = definitions.filter(
-    (definition) =>
-      !definitions.some(({ name }) => name.startsWith(`${definition.name}.`)),
-  )
-  return innermost.filter((definition) =>
+  return innermost(definitions).filter((definition) =>
     lines.some((line) => containsLine(definition, line)),
   )
 }

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { listFilesRecursively } from '../../base/parts/files.ts'
 import { findDefinitions } from '../../base/source/definitions.ts'
+import { oneLine } from '../../base/source/text.ts'
 
 /** A call of `quote`, from tools/test/support/quote.ts. The groups are its two arguments. */
 export const QUOTE_CALL = /\bquote\(\s*'(part\d+[^']*)',\s*('.*?'|".*?")(?=,?\s*\))/g
@@ -41,8 +42,4 @@ export function definitionsWith(
       return literals.every((literal) => text.includes(literal))
     })
     .map(({ name }) => name)
-}
-
-function oneLine(text: string): string {
-  return text.replaceAll(/\s+/g, ' ')
 }

@@ -3,7 +3,8 @@ import type { MutantResult } from '@stryker-mutator/api/core'
 import { createPatch } from 'diff'
 import { relativePath } from '../../base/cli/platform.ts'
 import { ROOT } from '../../base/cli/root.ts'
-import { findDefinitions } from '../../base/source/definitions.ts'
+import { findDefinitions, nameAt } from '../../base/source/definitions.ts'
+import { oneLine } from '../../base/source/text.ts'
 
 /** A single mutation, and whether a test caught it. */
 export interface Mutant {
@@ -42,15 +43,11 @@ export function toMutant({
     file: relativePath(ROOT, fileName),
     symbol: symbolAt(before, start.line),
     line: start.line,
-    from: oneLine(changedLines.join('\n')),
-    to: oneLine(mutatedText),
+    from: oneLine(changedLines.join('\n')).trim(),
+    to: oneLine(mutatedText).trim(),
     diff: diffOf(before, after),
     isNoticed: status !== 'Survived' && status !== 'NoCoverage',
   }
-}
-
-function oneLine(text: string): string {
-  return text.trim().replaceAll(/\s+/g, ' ')
 }
 
 function diffOf(before: string, after: string): string {
@@ -60,8 +57,5 @@ function diffOf(before: string, after: string): string {
 
 /** The innermost definition that contains a line, counted from 1. */
 export function symbolAt(text: string, line: number): string {
-  const enclosing = findDefinitions(text, 'a.ts').filter(
-    ({ firstLine, lastLine }) => firstLine <= line && line <= lastLine,
-  )
-  return enclosing.at(-1)?.name ?? ''
+  return nameAt(findDefinitions(text, 'a.ts'), line)
 }

@@ -1,6 +1,6 @@
 /** Divides source files into line ranges, to shard a StrykerJS run. */
 import { type Shard, shardRange } from '../../base/cli/shard.ts'
-import { findDefinitions } from '../../base/source/definitions.ts'
+import { findDefinitions, innermost } from '../../base/source/definitions.ts'
 
 /** Line numbers are inclusive, and count from 1. */
 interface LineRange {
@@ -32,12 +32,7 @@ export function linesOfShard(
 
 /** Splits a file at the start of each function, class member or other definition. */
 function splitAtDefinitions(file: string, text: string): LineRange[] {
-  const definitions = findDefinitions(text, file)
-  const isLeaf = (name: string) =>
-    !definitions.some((other) => other.name.startsWith(`${name}.`))
-  const splitPoints = definitions
-    .filter(({ name }) => isLeaf(name))
-    .map(({ firstLine }) => firstLine)
+  const splitPoints = innermost(findDefinitions(text, file)).map((d) => d.firstLine)
   const startLines = [...new Set([1, ...splitPoints])].sort((a, b) => a - b)
   const lineCount = text.split('\n').length
   return startLines.map((first, i) => ({

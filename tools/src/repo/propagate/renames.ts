@@ -1,6 +1,8 @@
 /** Detects the renames in an edit, and repeats them in another version of the file. */
-import { type Binding, findBindings } from '../../base/source/bindings.ts'
-import { findDefinitions } from '../../base/source/definitions.ts'
+
+import { type Binding, findBindings, renameEdits } from '../../base/source/bindings.ts'
+import { findDefinitions, nameAt } from '../../base/source/definitions.ts'
+import { lineAt, type TextEdit, withEdits } from '../../base/source/text.ts'
 
 const MAX_LINE_LENGTH = 100
 const NEARBY_CHARS = 12
@@ -54,24 +56,17 @@ export function applyRenames(
         !renames.some((rename) => rename.from.name === to),
     )
     if (isTaken) return []
-    return binding.uses.map(({ offset, isShorthand }) => ({
-      offset,
-      length: from.name.length,
-      text: isShorthand ? `${from.name}: ${to}` : to,
-    }))
+    return renameEdits(binding, to).map((edit) => asShorthand(text, edit))
   })
-  let result = text
-  for (const { offset, length, text } of replacements.sort(
-    (a, b) => b.offset - a.offset,
-  )) {
-    const head = result.slice(0, offset)
-    // `{ index: i }` becomes `{ index }`, as its author would write it.
-    const key = /^(?:,|\s*\})/.test(result.slice(offset + length)) ? `${text}: ` : null
-    const isShorthand = key !== null && head.endsWith(` ${key}`)
-    result =
-      (isShorthand ? head.slice(0, -2) : head + text) + result.slice(offset + length)
-  }
-  return result
+  return withEdits(text, replacements)
+}
+
+/** `{ index: i }` becomes `{ index }`, as its author would write it. */
+function asShorthand(text: string, edit: Required<TextEdit>): TextEdit {
+  const { start, end } = edit
+  const isValueOfKey =
+    text.endsWith(` ${edit.text}: `, start) && /^(?:,|\s*\})/.test(text.slice(end))
+  return isValueOfKey ? { start: start - ': '.length, end, text: '' } : edit
 }
 
 /** The candidate that is used in the most similar code. Other traits break ties. */
@@ -108,15 +103,9 @@ function describeBindings(text: string, file: string): Traits[] {
   return declared.map((binding) => {
     const chars = binding.isMember ? members : variables
     const uses = binding.uses.map(({ offset }) => surroundings(chars, offset))
-    const line = text.slice(0, binding.uses[0]?.offset).split('\n').length
-    const owner = definitions.findLast((d) => d.firstLine <= line && line <= d.lastLine)
+    const owner = nameAt(definitions, lineAt(text, binding.uses[0]?.offset ?? 0))
     const shapes = new Set(uses.flatMap(({ shapes }) => shapes))
-    return {
-      ...binding,
-      owner: owner?.name ?? '',
-      shapes,
-      prefix: uses[0]?.prefix ?? '',
-    }
+    return { ...binding, owner, shapes, prefix: uses[0]?.prefix ?? '' }
   })
 }
 

@@ -18,7 +18,7 @@ export function isGuarded(file: string): boolean {
 
 /** Changes whenever the code that adds the guards does. */
 export const GUARD_VERSION = digest(
-  ['instrument.ts', '../../base/source/syntax-tree.ts']
+  ['instrument.ts', '../../base/source/syntax-tree.ts', '../../base/source/text.ts']
     .map((file) => readFileSync(join(import.meta.dirname, file), 'utf8'))
     .join(),
 )

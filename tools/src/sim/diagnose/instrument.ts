@@ -1,6 +1,13 @@
 /** Compiles the checks of `guard.ts` into a learner's code, keeping line numbers. */
 import type { Node } from 'oxc-parser'
-import { nameOf, suspends, type Visit, walk } from '../../base/source/syntax-tree.ts'
+import {
+  isLoop,
+  nameOf,
+  suspends,
+  type Visit,
+  walk,
+} from '../../base/source/syntax-tree.ts'
+import { type TextEdit, withEdits } from '../../base/source/text.ts'
 
 /** A loop this short only counts its iterations, so it runs at full speed. */
 const UNCHECKED_ITERATIONS = 16
@@ -13,11 +20,6 @@ const EVENT_KIND_BY_METHOD = new Map([
   ['installSnapshot', 'RPCs'],
 ])
 
-interface Insertion {
-  readonly at: number
-  readonly text: string
-}
-
 /**
  * The result needs `installGuard`. A file with a syntax error is left as it is, so that
  * the compiler reports the right column.
@@ -25,33 +27,25 @@ interface Insertion {
  * @param file its name in reports.
  */
 export function instrument(text: string, file: string): string {
-  return walk(text, file)
-    .flatMap((visit) => [...guardLoop(visit), ...guardEvent(visit)])
-    .toSorted((a, b) => a.at - b.at)
-    .reduceRight((code, { at, text }) => code.slice(0, at) + text + code.slice(at), text)
+  const edits = walk(text, file).flatMap((each) => [
+    ...guardLoop(each),
+    ...guardEvent(each),
+  ])
+  return withEdits(text, edits)
 }
 
-function guardLoop(visit: Visit): Insertion[] {
+function guardLoop(visit: Visit): TextEdit[] {
   const { node } = visit
-  switch (node.type) {
-    case 'ForStatement':
-    case 'ForInStatement':
-    case 'ForOfStatement':
-    case 'WhileStatement':
-    case 'DoWhileStatement': {
-      const guard = `__loop??=__raftGuard.loop(${siteKey(visit)},${suspends(node)})`
-      const check = `if(++__count>=__next)__next=(${guard}).check(__count)`
-      const counters = `let __count=0,__next=${UNCHECKED_ITERATIONS},__loop`
-      return [
-        { at: startWithLabels(visit), text: `{${counters};` },
-        { at: node.body.start, text: `{${check};` },
-        { at: node.body.end, text: '}' },
-        { at: node.end, text: '}' },
-      ]
-    }
-    default:
-      return []
-  }
+  if (!isLoop(node)) return []
+  const guard = `__loop??=__raftGuard.loop(${siteKey(visit)},${suspends(node)})`
+  const check = `if(++__count>=__next)__next=(${guard}).check(__count)`
+  const counters = `let __count=0,__next=${UNCHECKED_ITERATIONS},__loop`
+  return [
+    { start: startWithLabels(visit), text: `{${counters};` },
+    { start: node.body.start, text: `{${check};` },
+    { start: node.body.end, text: '}' },
+    { start: node.end, text: '}' },
+  ]
 }
 
 /** A label must stay directly in front of its loop. */
@@ -59,7 +53,7 @@ function startWithLabels({ node, parent }: Visit): number {
   return parent?.node.type === 'LabeledStatement' ? startWithLabels(parent) : node.start
 }
 
-function guardEvent(visit: Visit): Insertion[] {
+function guardEvent(visit: Visit): TextEdit[] {
   const { node } = visit
   if (node.type !== 'CallExpression' || node.callee.type !== 'MemberExpression')
     return []
@@ -68,17 +62,20 @@ function guardEvent(visit: Visit): Insertion[] {
   if (!kind || !firstArg || firstArg.type === 'SpreadElement') return []
   return [
     ...(kind === 'timers' ? watchTimer(visit, node.arguments) : []),
-    { at: firstArg.start, text: `__raftGuard.countEvent(${siteKey(visit)},'${kind}',(` },
-    { at: firstArg.end, text: '))' },
+    {
+      start: firstArg.start,
+      text: `__raftGuard.countEvent(${siteKey(visit)},'${kind}',(`,
+    },
+    { start: firstArg.end, text: '))' },
   ]
 }
 
-function watchTimer(visit: Visit, args: readonly Node[]): Insertion[] {
+function watchTimer(visit: Visit, args: readonly Node[]): TextEdit[] {
   const [callback, delay] = args
   if (!callback || !delay || args.length > 2) return []
   return [
-    { at: callback.start, text: `...__raftGuard.watchTimer(${siteKey(visit)},this,` },
-    { at: delay.end, text: ')' },
+    { start: callback.start, text: `...__raftGuard.watchTimer(${siteKey(visit)},this,` },
+    { start: delay.end, text: ')' },
   ]
 }
 

@@ -4,11 +4,12 @@ import { describe, expect, test } from 'vitest'
 import { ROOT } from '../../../src/base/cli/root.ts'
 import { parseHeadings } from '../../../src/base/markdown/read.ts'
 import { listParts } from '../../../src/base/parts/find.ts'
+import { findDefinitions } from '../../../src/base/source/definitions.ts'
 import {
-  findDefinitions,
-  findFunctionBodies,
-} from '../../../src/base/source/definitions.ts'
-import { isWritten, stubOutBodies } from '../../../src/course/exercise/bodies.ts'
+  findBodies,
+  isWritten,
+  stubOutBodies,
+} from '../../../src/course/exercise/bodies.ts'
 import { isGoneFor } from '../../../src/course/exercise/carry-folder.ts'
 import { giveMethod } from '../../../src/course/exercise/give.ts'
 import { makeExercise } from '../../../src/course/exercise/make.ts'
@@ -39,7 +40,7 @@ describe.each(partsWithExercise(ROOT))('the plan for %s', (part) => {
 
   test('refers to existing methods and headings, and lists each test once', () => {
     for (const file of methodFiles) {
-      const names = findFunctionBodies(read(file), file).map(({ name }) => name)
+      const names = findBodies(read(file), file).map(({ name }) => name)
       for (const { name } of methodsIn(file)) expect(names).toContain(name)
     }
     const chapter = readFileSync(join(ROOT, 'docs', `${part}.md`), 'utf8')

@@ -1,4 +1,5 @@
 import type { Plugin } from 'vite'
+import { withEdits } from '../../../base/source/text.ts'
 
 /** The functions that Vitest takes for tests when it reads a file without running it. */
 const ALREADY_LISTED = /^(it|describe|suite)$|^test|Test$/
@@ -19,16 +20,15 @@ export function listScenarios(): Plugin | false {
     async transform(text, id) {
       if (!id.endsWith('.test.ts')) return null
       const { callsIn, outline } = await import('./outline.ts')
-      const calls = callsIn(outline(text)).filter(({ isTest }) => isTest)
-      let code = text
-      for (const { callee, name, offset } of calls.toReversed()) {
-        if (ALREADY_LISTED.test(callee)) continue
-        // With `each`, the extension runs every test whose name fits the pattern.
-        const test = name.length > 1 ? 'test.each([])' : 'test'
-        const decoy = `Boolean(() => ${test}(${JSON.stringify(name.join('%s'))})) && `
-        code = code.slice(0, offset) + decoy + code.slice(offset)
-      }
-      return { code, map: null }
+      const decoys = callsIn(outline(text))
+        .filter(({ isTest, callee }) => isTest && !ALREADY_LISTED.test(callee))
+        .map(({ name, offset }) => {
+          // With `each`, the extension runs every test whose name fits the pattern.
+          const test = name.length > 1 ? 'test.each([])' : 'test'
+          const decoy = `Boolean(() => ${test}(${JSON.stringify(name.join('%s'))})) && `
+          return { start: offset, text: decoy }
+        })
+      return { code: withEdits(text, decoys), map: null }
     },
   }
 }

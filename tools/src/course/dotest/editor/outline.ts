@@ -1,5 +1,13 @@
 /** Finds the statements of a test file that define its tests, without running it. */
-import { type CallExpression, type Node, parseSync } from 'oxc-parser'
+import { type Node, parseSync } from 'oxc-parser'
+import {
+  callOf,
+  declaredName,
+  isFunction,
+  isLoop,
+} from '../../../base/source/syntax-tree.ts'
+import { lineAt } from '../../../base/source/text.ts'
+import { type FunctionNode, isGroup } from '../steps/test-bodies.ts'
 
 /** A statement that runs while the file's tests are collected. Lines are 1-based. */
 export interface Statement {
@@ -24,11 +32,8 @@ interface NamedCall {
   readonly name: readonly string[]
 }
 
-const RUNS_CALLBACK = /^(describe|suite)\b|\.forEach$/
-
 export function outline(text: string): Statement[] {
-  const lineStarts = [0, ...Array.from(text.matchAll(/\n/g), ({ index }) => index + 1)]
-  const lineOf = (offset: number) => lineStarts.findLastIndex((at) => at <= offset) + 1
+  const lineOf = (offset: number) => lineAt(text, offset)
   const toStatements = (nodes: readonly Node[], blockStart: number): Statement[] =>
     nodes.map((node, i) => {
       const gap = text.slice(nodes[i - 1]?.end ?? blockStart, node.start)
@@ -42,7 +47,7 @@ export function outline(text: string): Statement[] {
         firstLine: lineOf(node.start - comments.length),
         lastLine: lineOf(node.end),
         children,
-        declares: declaredName(node),
+        declares: /^(Function|Variable)/.test(node.type) ? declaredName(node) : null,
         call: call && { ...call, offset: node.start, line: lineOf(node.start) },
       }
     })
@@ -54,20 +59,14 @@ export function callsIn(statements: readonly Statement[]): NamedCall[] {
 }
 
 function bodiesOf(node: Node, text: string): Node[] {
-  switch (node.type) {
-    case 'BlockStatement':
-      return [node]
-    case 'ForStatement':
-    case 'ForInStatement':
-    case 'ForOfStatement':
-    case 'WhileStatement':
-      return [node.body]
-    case 'IfStatement':
-      return node.alternate ? [node.consequent, node.alternate] : [node.consequent]
-  }
+  if (node.type === 'BlockStatement') return [node]
+  if (isLoop(node)) return [node.body]
+  if (node.type === 'IfStatement')
+    return node.alternate ? [node.consequent, node.alternate] : [node.consequent]
   const call = callOf(node)
-  const isGroup = call && RUNS_CALLBACK.test(text.slice(call.start, call.callee.end))
-  return isGroup ? call.arguments.flatMap((each) => functionBody(each) ?? []) : []
+  return call && isGroup(call, text)
+    ? call.arguments.flatMap((each) => functionBody(each) ?? [])
+    : []
 }
 
 function namedCallOf(
@@ -83,21 +82,8 @@ function namedCallOf(
   return { callee: call.callee.name, isTest, name: pieces }
 }
 
-function declaredName(node: Node): string | null {
-  if (node.type === 'FunctionDeclaration') return node.id?.name ?? null
-  const id = node.type === 'VariableDeclaration' ? node.declarations[0]?.id : null
-  return id?.type === 'Identifier' ? id.name : null
-}
-
-function callOf(node: Node): CallExpression | null {
-  const inner = node.type === 'ExpressionStatement' ? node.expression : node
-  return inner.type === 'CallExpression' ? inner : null
-}
-
 function functionBody(node: Node): Node | null {
-  const isFunction =
-    node.type === 'ArrowFunctionExpression' || node.type === 'FunctionExpression'
-  return isFunction ? node.body : null
+  return isFunction(node) ? (node as FunctionNode).body : null
 }
 
 /** A loop often puts a long name in a variable first. */

@@ -14,6 +14,7 @@
 import MagicString from 'magic-string'
 import type { Node } from 'oxc-parser'
 import { suspends, walk } from '../../../base/source/syntax-tree.ts'
+import { lineAt } from '../../../base/source/text.ts'
 import type { Excerpt } from '../../../base/testlog/step.ts'
 import type { BodySite, StepSite } from '../../../sim/harness/steps/sites.ts'
 import { analyzeStep } from './analyze-step.ts'
@@ -44,13 +45,11 @@ class FileMarker {
   readonly code: MagicString
   private readonly text: string
   private readonly file: string
-  private readonly lineStarts: readonly number[]
 
   constructor(text: string, file: string) {
     this.code = new MagicString(text)
     this.text = text
     this.file = file
-    this.lineStarts = [0, ...Array.from(text.matchAll(/\n/g), ({ index }) => index + 1)]
   }
 
   markBody({ node, excerpt, delegates }: TestBody): void {
@@ -102,15 +101,15 @@ class FileMarker {
     }
     const labels = seen.map((each) => (each === result ? null : this.oneLine(each)))
     return {
-      line: this.lineAt(start),
-      lastLine: this.lineAt(start + this.text.slice(start, end).trimEnd().length),
+      line: lineAt(this.text, start),
+      lastLine: lineAt(this.text, start + this.text.slice(start, end).trimEnd().length),
       code: this.oneLine({ start, end }),
       kind,
       labels: variables ? [...labels, null] : labels,
       comparedFields,
       methods,
       hasAwait: suspends(node),
-      loopLine: this.lineAt((loop?.node ?? body).start),
+      loopLine: lineAt(this.text, (loop?.node ?? body).start),
       isCleanup,
     }
   }
@@ -139,8 +138,8 @@ class FileMarker {
 
   /** Whole lines, so that the indentation is right. */
   private excerptOf({ start, end }: Node): Excerpt {
-    const line = this.lineAt(start)
-    const text = this.text.slice(this.lineStarts[line - 1], end)
+    const line = lineAt(this.text, start)
+    const text = this.text.slice(this.text.lastIndexOf('\n', start) + 1, end)
     return { line, text: text.replaceAll('\r\n', '\n') }
   }
 
@@ -153,9 +152,5 @@ class FileMarker {
       .replace(/,\s*\n\s*(?=})|\s*\n\s*/g, ' ')
       .replace(/;?\s*$/, '')
     return code.length > MAX_CODE_LENGTH ? `${code.slice(0, MAX_CODE_LENGTH)}…` : code
-  }
-
-  private lineAt(offset: number): number {
-    return this.lineStarts.findLastIndex((start) => start <= offset) + 1
   }
 }

@@ -1,9 +1,12 @@
 /** Finds the functions in a test file that are the bodies of its tests. */
 import type { CallExpression, Node } from 'oxc-parser'
-import { isFunction, nameOf, type Visit } from '../../../base/source/syntax-tree.ts'
+import {
+  declaredName,
+  isFunction,
+  nameOf,
+  type Visit,
+} from '../../../base/source/syntax-tree.ts'
 
-/** These run their callback while the tests are being collected. */
-const GROUP = /^(describe|suite)\b|\.forEach$/
 /** These define a test wherever they are called. */
 const DEFINES_TEST = /^(test|it|scenario)\b/
 
@@ -17,6 +20,15 @@ export interface TestBody {
   readonly delegates: boolean
 }
 
+/** Whether this is a call that runs its callback while the tests are being collected. */
+export function isGroup(node: Node | undefined, text: string): boolean {
+  return /^(describe|suite)\b|\.forEach$/.test(calleeOf(node, text))
+}
+
+function calleeOf(node: Node | undefined, text: string): string {
+  return node?.type === 'CallExpression' ? text.slice(node.start, node.callee.end) : ''
+}
+
 export function findTestBodies(visits: readonly Visit[], text: string): TestBody[] {
   const declared = declaredFunctions(visits)
   const bodies = new Map<Node, TestBody>()
@@ -26,7 +38,7 @@ export function findTestBodies(visits: readonly Visit[], text: string): TestBody
     bodies.set(node, { node, excerpt, delegates: callee !== undefined })
     if (callee) add(callee.node, callee.declaration)
   }
-  for (const call of findDefinitions(visits, text)) {
+  for (const call of findTestCalls(visits, text)) {
     for (const argument of call.arguments.slice(1)) {
       // As in `scenario(name, 3, crashAll)` and `scenario(name, 3, sequentialPuts(30))`.
       const named = declared.get(nameOf(argument))
@@ -45,19 +57,17 @@ export function findTestBodies(visits: readonly Visit[], text: string): TestBody
  * The calls that may define a test. Any call that runs during collection may, since a file
  * can have its own wrapper around `test`. The call inside that wrapper is then left out.
  */
-function findDefinitions(visits: readonly Visit[], text: string): CallExpression[] {
-  const calleeOf = (node: Node | undefined): string =>
-    node?.type === 'CallExpression' ? text.slice(node.start, node.callee.end) : ''
+function findTestCalls(visits: readonly Visit[], text: string): CallExpression[] {
   const runsDuringCollection = ({ parent }: Visit): boolean =>
     !parent ||
     (runsDuringCollection(parent) &&
-      (!isFunction(parent.node) || GROUP.test(calleeOf(parent.parent?.node))))
+      (!isFunction(parent.node) || isGroup(parent.parent?.node, text)))
   const definitions = visits.filter((visit) => {
-    const callee = calleeOf(visit.node)
+    const callee = calleeOf(visit.node, text)
     const isStatement = /^(ExpressionStatement|ArrowFunctionExpression)$/.test(
       `${visit.parent?.node.type}`,
     )
-    if (!callee || !isStatement || GROUP.test(callee)) return false
+    if (!callee || !isStatement || isGroup(visit.node, text)) return false
     return DEFINES_TEST.test(callee) || runsDuringCollection(visit)
   })
   const wrappers = definitions
@@ -83,7 +93,7 @@ function declaredFunctions(visits: readonly Visit[]): Map<string | null, Declare
     if (!isFunction(node) || !(node as FunctionNode).body) continue
     if (!isVariable && node.type !== 'FunctionDeclaration') continue
     const declaration = isVariable ? parent.node : node
-    const name = nameOf('id' in declaration ? (declaration.id as Node) : null)
+    const name = declaredName(declaration)
     if (seen.has(name)) declared.delete(name)
     else declared.set(name, { node: node as FunctionNode, declaration })
     seen.add(name)

@@ -1,6 +1,7 @@
 /** Puts a learner's comments back into code that an upgrade has replaced. */
 import { parseSync } from 'oxc-parser'
-import { findDefinitions } from '../../../base/source/definitions.ts'
+import { findDefinitions, nameAt } from '../../../base/source/definitions.ts'
+import { lineAt } from '../../../base/source/text.ts'
 import { normalize } from './merge-lines.ts'
 
 interface CommentLine {
@@ -37,16 +38,13 @@ export function withOwnComments(
   const missing = commentsOnlyIn(own, [merged, ...ours], file)
   if (missing.length === 0) return merged
   const [lines, ownLines] = [merged.split('\n'), own.split('\n')]
-  const [definitions, ownDefinitions] = [merged, own].map((text) =>
-    findDefinitions(text, file),
-  )
+  const definitions = findDefinitions(merged, file)
+  const ownDefinitions = findDefinitions(own, file)
   const codeOf = (line: string) => normalize(line.replace(/\/[/*].*|^\s*\*.*/, ''))
   const placeOf = ({ index }: CommentLine): number => {
     const at = ownLines.findIndex((line, i) => i >= index && codeOf(line) !== '')
-    const name = ownDefinitions?.findLast(
-      ({ firstLine, lastLine }) => firstLine <= at + 1 && at < lastLine,
-    )?.name
-    const range = definitions?.find((each) => each.name === name)
+    const name = nameAt(ownDefinitions, at + 1)
+    const range = definitions.find((each) => each.name === name)
     const [start, end] = range
       ? [range.firstLine - 1, range.lastLine]
       : [0, lines.length]
@@ -69,7 +67,7 @@ export function withOwnComments(
 
 function commentsIn(code: string, file: string): CommentLine[] {
   return parseSync(file, code).comments.flatMap(({ value, start }) => {
-    const first = code.slice(0, start).split('\n').length - 1
+    const first = lineAt(code, start) - 1
     return value
       .split('\n')
       .map((line, i) => ({ text: line.replace(/^[\s*]*/, '').trim(), index: first + i }))

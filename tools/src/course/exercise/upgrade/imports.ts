@@ -6,8 +6,8 @@ import { ROOT } from '../../../base/cli/root.ts'
 import type { Files } from '../../../base/parts/files.ts'
 import { resolveImport, specifierFor } from '../../../base/parts/imports.ts'
 import { RENAMED_IDENTIFIERS } from '../../../base/parts/renamed-identifiers.ts'
+import { withEdits } from '../../../base/source/text.ts'
 import { exportedNames, importsOf } from '../imports.ts'
-import { withEdits } from '../rename.ts'
 
 /** Helpers that a learner's test may import under an old name. */
 const RENAMED_HELPERS = new Map(

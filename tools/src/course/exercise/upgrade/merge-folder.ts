@@ -10,10 +10,7 @@ import {
   resolveImport,
   specifierFor,
 } from '../../../base/parts/imports.ts'
-import {
-  leafDeclarations,
-  parseDeclarations,
-} from '../../../base/source/declarations.ts'
+import { parseLeaves } from '../../../base/source/declarations.ts'
 import { findSyntaxError } from '../../../base/source/definitions.ts'
 import { GIVEN_CODE, parseRecord, withFingerprintsOf } from '../given-code.ts'
 import type { Original } from './archive.ts'
@@ -170,9 +167,7 @@ function recordedDeclarations(
   const base = origin?.original.solved.get(origin.file) ?? text
   const record = parseRecord(own.get(GIVEN_CODE) ?? '')
   if (!/^src\/.*\.ts$/.test(file) || record.size === 0 || base === text) return new Set()
-  const [theirs = [], ours = []] = [text, base].map((code) =>
-    leafDeclarations(parseDeclarations(code, file)),
-  )
+  const [theirs = [], ours = []] = [text, base].map((code) => parseLeaves(code, file))
   const notYetAdded = ours.filter(
     ({ name, fingerprint }) =>
       !record.has(fingerprint) && theirs.every((each) => each.name !== name),

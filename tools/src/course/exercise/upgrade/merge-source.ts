@@ -4,8 +4,6 @@ import {
   type Block,
   type Declaration,
   isUnnamed,
-  leafDeclarations,
-  memberName,
   membersUsedBy,
   parseDeclarations,
   printBlock,
@@ -14,7 +12,12 @@ import { findSyntaxError } from '../../../base/source/definitions.ts'
 import { isWritten } from '../bodies.ts'
 import { withUsed } from '../carry.ts'
 import { importedNames, importsOf, withOwnImports } from '../imports.ts'
-import { rename, withPrivateNames, withPublicMembers } from '../rename.ts'
+import {
+  findCollisions,
+  rename,
+  withPrivateNames,
+  withPublicMembers,
+} from '../rename.ts'
 import { withOwnComments } from './comments.ts'
 import { mergeLines, normalize } from './merge-lines.ts'
 import { OWN_SUFFIX } from './translate.ts'
@@ -54,9 +57,14 @@ export function mergeSource(texts: Versions<string>, rules: SourceRules): Merged
   const parse = (text: string) => parseDeclarations(text, file)
   const published = withPublicMembers(texts.own, texts.newSolved, file)
   const ours = mapVersions(texts, (text) => withPrivateNames(text, published, file))
-  const renamed = collisions(
-    { ...mapVersions(ours, parse), own: parse(published) },
-    rules,
+  const renamed = findCollisions(
+    {
+      own: parse(published),
+      before: parse(ours.oldSolved),
+      after: parse(ours.newGiven),
+    },
+    ({ name }) => rules.recorded.has(name),
+    OWN_SUFFIX,
   )
   const own = rename(published, file, renamed)
   const merger = new Merger(rules, {
@@ -90,24 +98,6 @@ function importsIn(code: string, file: string): string[] {
 export function mapVersions<T, U>(all: Versions<T>, map: (each: T) => U): Versions<U> {
   const entries = Object.entries(all).map(([version, each]) => [version, map(each)])
   return Object.fromEntries(entries)
-}
-
-/** New names for what the learner has added, if we have since added the same name. */
-function collisions(blocks: Versions<Block>, rules: SourceRules): Map<string, string> {
-  const { own, oldSolved, newGiven } = mapVersions(blocks, (block) => {
-    const all = [...block.members, ...leafDeclarations(block)]
-    return new Map(all.map(({ name, fingerprint }) => [name, fingerprint]))
-  })
-  const imported = importedNames(blocks.newGiven.head, rules.file)
-  return new Map(
-    [...own]
-      .filter(([name]) => !oldSolved.has(name) && !rules.recorded.has(name))
-      .filter(
-        ([name, code]) =>
-          imported.includes(name) || (newGiven.get(name) ?? code) !== code,
-      )
-      .map(([name]) => [name, memberName(name) + OWN_SUFFIX]),
-  )
 }
 
 class Merger {

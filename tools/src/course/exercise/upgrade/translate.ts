@@ -10,7 +10,7 @@ import {
 } from '../../../base/parts/renamed-identifiers.ts'
 import { pendingWords, RENAMED_WORDS } from '../../../base/parts/renamed-words.ts'
 import { type Visit, walk } from '../../../base/source/syntax-tree.ts'
-import { withEdits } from '../rename.ts'
+import { withRenames } from '../rename.ts'
 import type { Original } from './archive.ts'
 
 /** For a name of the learner's that we now use too. */
@@ -79,7 +79,7 @@ export function translate(code: string, file: string, renames: IdentifierMap): s
     const text = renames.get(name) ?? member
     return text === undefined ? [] : [{ start, end: start + name.length, text }]
   })
-  return withEdits(code, edits)
+  return withRenames(code, edits)
 }
 
 /** An identifier, or the key in a type like `Client['timer']`. */
