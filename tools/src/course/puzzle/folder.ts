@@ -1,7 +1,6 @@
 /** A puzzle's directory holds a buggy copy of a part and the failing run. */
 import { cpSync, existsSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { diffLines } from 'diff'
 import { createFolderAtomic } from '../../base/cli/atomic-write.ts'
 import { UsageError } from '../../base/cli/exit.ts'
 import { relativePath, slashed } from '../../base/cli/platform.ts'
@@ -11,6 +10,7 @@ import { fixTestImports, pathToRoot, withPathsToRoot } from '../../base/parts/co
 import { type Files, findSource, listFilesRecursively } from '../../base/parts/files.ts'
 import { FOLDER_FORMAT, formatOf, packageJsonFor } from '../../base/parts/packages.ts'
 import { prepareCopy } from '../../base/parts/prepare.ts'
+import { pairLines } from '../../base/source/line-diff.ts'
 import type { PuzzleSolution } from './judge.ts'
 import { PUZZLES_FOLDER } from './progress.ts'
 import type { Puzzle } from './puzzles.ts'
@@ -139,14 +139,9 @@ export function originalLineNumber(
   editedText: string,
   line: number,
 ): number | null {
-  let [oldLine, newLine] = [1, 1]
-  for (const { added, removed, count } of diffLines(originalText, editedText)) {
-    if (!removed && line < newLine + count)
-      return added ? null : oldLine + line - newLine
-    if (!added) oldLine += count
-    if (!removed) newLine += count
-  }
-  return null
+  const pairs = pairLines(originalText.split(/(?<=\n)/), editedText.split(/(?<=\n)/))
+  const [index] = [...pairs].find(([, edited]) => edited === line - 1) ?? []
+  return index === undefined ? null : index + 1
 }
 
 export function repoRelativePath(path: string): string {

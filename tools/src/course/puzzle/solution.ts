@@ -9,6 +9,7 @@ import {
   findDefinitions,
   innermost,
 } from '../../base/source/definitions.ts'
+import { hunksBetween } from '../../base/source/line-diff.ts'
 import { containsLine, type PuzzleSolution } from './judge.ts'
 
 /** @throws UsageError if the bug's diff no longer applies. */
@@ -75,19 +76,13 @@ function changedLines(
 ): number[] {
   const lines: number[] = []
   const besideHelpers: number[] = []
-  let nextLine = 1
-  const changes = diffLines(original, text)
-  for (const [i, { added, removed, count }] of changes.entries()) {
-    if (added)
-      lines.push(...Array.from({ length: count }, (_, offset) => nextLine + offset))
-    if (removed && !changes[i + 1]?.added) {
-      const isInFunction = functionsAt([nextLine], definitions).some(
-        ({ firstLine }) => firstLine < nextLine,
-      )
-      if (isInFunction) lines.push(nextLine - 1, nextLine)
-      else besideHelpers.push(nextLine - 1, nextLine)
-    }
-    if (!removed) nextLine += count
+  const hunks = hunksBetween(original.split(/(?<=\n)/), text.split(/(?<=\n)/))
+  for (const { newStart, lines: added } of hunks) {
+    const line = newStart + 1
+    if (added.length > 0) lines.push(...added.map((_, offset) => line + offset))
+    else if (functionsAt([line], definitions).some(({ firstLine }) => firstLine < line))
+      lines.push(line - 1, line)
+    else besideHelpers.push(line - 1, line)
   }
   // A bug also deletes the helpers that it leaves unused. Their neighbors are innocent.
   return lines.length > 0 ? lines : besideHelpers

@@ -5,9 +5,9 @@
  */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { diffArrays } from 'diff'
 import { listFilesRecursively } from '../../base/parts/files.ts'
 import { findDefinitions } from '../../base/source/definitions.ts'
+import { pairLines } from '../../base/source/line-diff.ts'
 
 /** A part's file contents, by relative path. */
 export type PartFiles = ReadonlyMap<string, string>
@@ -47,16 +47,15 @@ export interface SourceGrowth {
 /** Compares a part's raft.ts with that of the next part. */
 export function compareSources(before: string, after: string): SourceGrowth {
   const [oldLines, newLines] = [splitLines(before), splitLines(after)]
-  const removedLines = diffArrays(oldLines, newLines).flatMap(({ removed, value }) =>
-    removed ? value : [],
-  )
+  const keptLines = pairLines(oldLines, newLines)
+  const removedLines = oldLines.filter((_, i) => !keptLines.has(i))
   const newMembers = consensusModuleMembers(after)
   const keptMembers = consensusModuleMembers(before).filter((name) =>
     newMembers.includes(name),
   )
   return {
     lines: oldLines.length,
-    kept: oldLines.length - removedLines.length,
+    kept: keptLines.size,
     reindented: findReindented(oldLines, newLines).filter((line) =>
       removedLines.includes(line),
     ),
@@ -144,19 +143,9 @@ function findReindented(
   oldLines: readonly string[],
   newLines: readonly string[],
 ): string[] {
-  const changes = diffArrays(oldLines as string[], newLines as string[], {
-    comparator: (a, b) => a.trim() === b.trim(),
-  })
-  const reindentedLines: string[] = []
-  let [i, j] = [0, 0]
-  for (const { added, removed, value } of changes) {
-    for (let k = 0; k < value.length; k += 1) {
-      const line = oldLines[i + k] ?? ''
-      if (!added && !removed && line !== newLines[j + k] && /\w/.test(line))
-        reindentedLines.push(line)
-    }
-    if (!added) i += value.length
-    if (!removed) j += value.length
-  }
-  return reindentedLines
+  const trim = (line: string) => line.trim()
+  const pairs = pairLines(oldLines.map(trim), newLines.map(trim))
+  return oldLines.filter(
+    (line, i) => line !== (newLines[pairs.get(i) ?? -1] ?? line) && /\w/.test(line),
+  )
 }

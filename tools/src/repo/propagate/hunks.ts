@@ -2,20 +2,18 @@
  * Git reports a conflict when two changes merely touch, or when one side moves the lines
  * that the other changes. This settles those cases, and leaves the real conflicts to git.
  */
-import { diffArrays } from 'diff'
 import { type MergeInput, type MergeResult, merge } from '../../base/cli/git.ts'
+import {
+  applyHunks,
+  type Hunk,
+  hunksBetween,
+  pairLines,
+} from '../../base/source/line-diff.ts'
 
 /** A method or function, up to its parameters. */
 const METHOD_HEADER = /^ {0,2}\w[\w <>]*\(/
 
 const TAG_SEPARATOR = '\u0001'
-
-/** Replaces the lines from `start` up to `end`. If they are equal, it inserts. */
-interface Hunk {
-  readonly start: number
-  readonly end: number
-  readonly lines: readonly string[]
-}
 
 /** Like `merge`, but with conflicts only where both sides change the same lines. */
 export function mergeHunks(
@@ -24,10 +22,7 @@ export function mergeHunks(
   edit: MergeInput,
 ): MergeResult {
   const shared = shareHunks(target.text, base, edit.text)
-  const tag = (text: string): string =>
-    withMethodNames(text.split('\n'))
-      .map(([, line]) => line)
-      .join('\n')
+  const tag = (text: string): string => withMethodNames(text.split('\n')).join('\n')
   const { text, hasConflicts } = merge(
     { ...target, text: tag(target.text) },
     tag(shared.base),
@@ -50,7 +45,10 @@ function shareHunks(
     return placed ? [{ hunk, placed }] : []
   })
   const [inBase, inEdited] = [shared.map((s) => s.hunk), shared.map((s) => s.placed)]
-  return { base: apply(baseLines, inBase), edited: apply(editedLines, inEdited) }
+  return {
+    base: applyHunks(baseLines, inBase),
+    edited: applyHunks(editedLines, inEdited),
+  }
 }
 
 /** Knows where an edit has put each line. */
@@ -65,13 +63,7 @@ class LineMap {
     this.before = before
     this.after = after
     this.kept = pairLines(withMethodNames(before), withMethodNames(after))
-    const taken = new Set(this.kept.values())
-    const trimmed = (lines: readonly string[]): NumberedLine[] =>
-      lines.map((line, i) => [i, line.trim()])
-    this.moved = pairLines(
-      trimmed(before).filter(([i]) => !this.kept.has(i)),
-      trimmed(after).filter(([i]) => !taken.has(i)),
-    )
+    this.moved = pairMovedLines(before, after, this.kept)
   }
 
   /** The same hunk for the edited lines, or null if the edit overlaps it. */
@@ -121,58 +113,34 @@ class LineMap {
   }
 }
 
-type NumberedLine = readonly [index: number, text: string]
-
 /** Lines count as kept only within their method. Otherwise they have moved. */
-function withMethodNames(lines: readonly string[]): NumberedLine[] {
+function withMethodNames(lines: readonly string[]): string[] {
   let method = ''
-  return lines.map((line, i) => {
+  return lines.map((line) => {
     method = METHOD_HEADER.exec(line)?.[0] ?? method
     const key = line + TAG_SEPARATOR + method
     if (/^ {0,2}\}$/.test(line)) method = ''
-    return [i, key]
+    return key
   })
 }
 
-function pairLines(
-  before: readonly NumberedLine[],
-  after: readonly NumberedLine[],
+/** Pairs the lines that aren't in `kept`, ignoring their indentation. */
+function pairMovedLines(
+  before: readonly string[],
+  after: readonly string[],
+  kept: ReadonlyMap<number, number>,
 ): Map<number, number> {
-  const texts = (lines: readonly NumberedLine[]): string[] => lines.map(([, t]) => t)
-  const pairs = new Map<number, number>()
-  let [i, j] = [0, 0]
-  for (const { added, removed, count } of diffArrays(texts(before), texts(after))) {
-    for (let k = 0; k < count && !added && !removed; k += 1)
-      pairs.set(before[i + k]?.[0] ?? 0, after[j + k]?.[0] ?? 0)
-    if (!added) i += count
-    if (!removed) j += count
-  }
-  return pairs
-}
-
-function hunksBetween(before: readonly string[], after: readonly string[]): Hunk[] {
-  const pairs = pairLines([...before.entries()], [...after.entries()])
-  const hunks: Hunk[] = []
-  let [start, from] = [0, 0]
-  for (const [end, to] of pairs.set(before.length, after.length)) {
-    if (end > start || to > from)
-      hunks.push({ start, end, lines: after.slice(from, to) })
-    start = end + 1
-    from = to + 1
-  }
-  return hunks
+  const taken = new Set(kept.values())
+  const from = [...before.keys()].filter((i) => !kept.has(i))
+  const to = [...after.keys()].filter((i) => !taken.has(i))
+  const pairs = pairLines(
+    from.map((i) => before[i]?.trim() ?? ''),
+    to.map((i) => after[i]?.trim() ?? ''),
+  )
+  return new Map([...pairs].map(([i, j]) => [from[i] ?? 0, to[j] ?? 0]))
 }
 
 /** Whole methods and functions come with a blank line. */
 function methodHeaders(lines: readonly string[]): string[] {
   return lines.includes('') ? lines.filter((line) => METHOD_HEADER.test(line)) : []
-}
-
-function apply(lines: readonly string[], hunks: readonly Hunk[]): string {
-  const result = [...lines]
-  for (const hunk of hunks
-    .toSorted((a, b) => a.start - b.start || a.end - b.end)
-    .reverse())
-    result.splice(hunk.start, hunk.end - hunk.start, ...hunk.lines)
-  return result.join('\n')
 }
