@@ -1,5 +1,6 @@
 /** Resolves the names in a TypeScript file to their declarations. */
-import { analyze, type Scope } from '@typescript-eslint/scope-manager'
+import { createRequire } from 'node:module'
+import type * as ScopeManager from '@typescript-eslint/scope-manager'
 import { type Program, parseSync, Visitor } from 'oxc-parser'
 import type { TextEdit } from './text.ts'
 
@@ -37,6 +38,10 @@ export function findBindings(text: string, file: string): Bindings {
       isShorthand: shorthands.has(offset),
     })),
   })
+  // It is slow to load, and most runs of the grader and of dotest.sh rename nothing.
+  const { analyze }: typeof ScopeManager = createRequire(import.meta.url)(
+    '@typescript-eslint/scope-manager',
+  )
   // Both libraries use the same syntax tree, but each declares its own types for it.
   const tree = program as unknown as Parameters<typeof analyze>[0]
   const { scopes, globalScope } = analyze(tree, { sourceType: 'module', lib: [] })
@@ -77,7 +82,7 @@ export function renameEdits({ name, uses }: Binding, to: string): Required<TextE
   }))
 }
 
-function depthOf({ type, upper }: Scope): number {
+function depthOf({ type, upper }: ScopeManager.Scope): number {
   return type === 'module' || !upper ? 0 : depthOf(upper) + 1
 }
 

@@ -14,7 +14,7 @@ import {
 } from '../../base/source/declarations.ts'
 import { lineAt } from '../../base/source/text.ts'
 import { type Renames, rename, withPrivateNames } from '../exercise/rename.ts'
-import { patchBlock } from '../exercise/solution-patcher.ts'
+import { patchBlock, type SourceOverrides } from '../exercise/solution-patcher.ts'
 
 export interface Edits {
   /**
@@ -23,7 +23,7 @@ export interface Edits {
    */
   readonly locations: ReadonlyMap<string, string>
   /** The text of the files that have these symbols, by path, with those undone. */
-  revert(symbols: readonly string[]): Map<string, string>
+  revert(symbols: readonly string[]): SourceOverrides
 }
 
 export function findEdits(root: string, part: string, commit = 'HEAD'): Edits {

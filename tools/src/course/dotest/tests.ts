@@ -74,23 +74,28 @@ export class PartTests {
     const config = { ...preparePart(root, part), ...prebuiltLibraries() }
     const setupFiles = [join(import.meta.dirname, 'setup.ts')]
     const overrides = new Map<string, string>()
-    const tests = await PartTests.openWithConfig(
+    const plugins = [guardPlugin(config.root, part, overrides)]
+    const cache = new TestListCache(config.root)
+    return await PartTests.openWithConfig(
       { ...config, setupFiles },
-      [guardPlugin(config.root, part, overrides)],
-      new TestListCache(config.root),
+      plugins,
+      cache,
+      overrides,
     )
-    tests.overrides = overrides
-    return tests
   }
 
-  /** Like `open`, with explicit Vitest options and Vite plugins. */
+  /**
+   * Like `open`, with explicit Vitest options and Vite plugins.
+   * @param overrides the map that `guardPlugin` reads, for `overrideSources` to fill.
+   */
   static async openWithConfig(
     config: Parameters<typeof createVitest>[1],
     plugins: Plugin[] = [],
     testListCache: TestListCache | null = null,
+    overrides = new Map<string, string>(),
   ): Promise<PartTests> {
     const listenerRef = { to: {} }
-    const overrides = {
+    const required = {
       watch: false,
       includeTaskLocation: testListCache !== null,
       // The files share one log, so run them one at a time.
@@ -100,11 +105,13 @@ export class PartTests {
     }
     const vitest = await createVitest(
       'test',
-      { ...config, ...overrides },
+      { ...config, ...required },
       { plugins: [...plugins, stepsPlugin()] },
     )
     hideSlowShutdownWarning(vitest)
-    return new PartTests(vitest, listenerRef, testListCache)
+    const tests = new PartTests(vitest, listenerRef, testListCache)
+    tests.overrides = overrides
+    return tests
   }
 
   private constructor(
@@ -239,10 +246,11 @@ export class PartTests {
 
   /** Runs later tests with this text in place of the files at these paths. */
   overrideSources(texts: ReadonlyMap<string, string>): void {
-    for (const path of [...this.overrides.keys(), ...texts.keys()])
-      this.vitest.invalidateFile(slashed(path))
+    const before = new Map(this.overrides)
     this.overrides.clear()
     for (const [path, text] of texts) this.overrides.set(slashed(path), text)
+    for (const path of [...before.keys(), ...this.overrides.keys()])
+      if (before.get(path) !== this.overrides.get(path)) this.vitest.invalidateFile(path)
   }
 
   async close(): Promise<void> {

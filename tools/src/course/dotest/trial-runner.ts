@@ -1,6 +1,8 @@
 import { join } from 'node:path'
 import { createTempDir, removeIfPossible } from '../../base/cli/cleanup.ts'
+import { cpuMsSince } from '../../sim/diagnose/cpu-time.ts'
 import { STUB_PREFIX } from '../../sim/diagnose/stub.ts'
+import type { SourceOverrides } from '../exercise/solution-patcher.ts'
 import { CancelledError, isRunaway, type PartTests, type TestFailure } from './tests.ts'
 
 /** CPU time, so that a busy machine reaches the same result. */
@@ -10,9 +12,6 @@ const TIME_LIMIT_MS = 60_000
 const POLL_MS = 100
 /** A rule test may still say what is wrong after others have run away, but each is slow. */
 const RULE_SETTINGS = { RAFT_RUNAWAYS: '8' }
-
-/** The text to run in place of some files, by path. */
-type Sources = ReadonlyMap<string, string>
 
 /** Reruns a failed test with other code. Out of time, its methods throw CancelledError. */
 export class TrialRunner {
@@ -43,15 +42,14 @@ export class TrialRunner {
     let waitedMs = 0
     this.timer = setInterval(() => {
       waitedMs += POLL_MS
-      const { user, system } = process.cpuUsage(cpuAtStart)
-      if ((user + system) / 1000 < CPU_LIMIT_MS && waitedMs < TIME_LIMIT_MS) return
+      if (cpuMsSince(cpuAtStart) < CPU_LIMIT_MS && waitedMs < TIME_LIMIT_MS) return
       this.isOutOfTime = true
       this.cancellation ??= tests.invalidate([])
     }, POLL_MS)
   }
 
   /** @param seeds tries seeds 1 to this, instead of the one that failed. */
-  async passes(sources: Sources, seeds?: number): Promise<boolean> {
+  async passes(sources: SourceOverrides, seeds?: number): Promise<boolean> {
     const settings = seeds
       ? { RAFT_SEED: '', RAFT_SEEDS: `${seeds}` }
       : { RAFT_LOG: this.log }
@@ -75,7 +73,7 @@ export class TrialRunner {
     return this.ruleFailures
   }
 
-  async ruleTestsFixedBy(sources: Sources): Promise<TestFailure[]> {
+  async ruleTestsFixedBy(sources: SourceOverrides): Promise<TestFailure[]> {
     const failing = await this.failingRuleTests()
     if (failing.length === 0 || sources.size === 0) return []
     const names = failing.map(({ name }) => name)
@@ -93,7 +91,7 @@ export class TrialRunner {
 
   private async passingAmong(
     names: readonly string[],
-    sources: Sources,
+    sources: SourceOverrides,
     settings: NodeJS.ProcessEnv,
   ): Promise<ReadonlySet<string>> {
     const key = JSON.stringify([names, [...sources], settings])
@@ -105,7 +103,7 @@ export class TrialRunner {
 
   private async run(
     names: readonly string[],
-    sources: Sources,
+    sources: SourceOverrides,
     settings: NodeJS.ProcessEnv,
   ): Promise<{ passed: ReadonlySet<string>; failures: TestFailure[] }> {
     if (this.isOutOfTime) throw new CancelledError()

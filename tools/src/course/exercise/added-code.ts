@@ -1,7 +1,5 @@
 /** Finds the helpers and fields that a student has added to the ones we provide. */
 import { join } from 'node:path'
-import { readText } from '../../base/cli/read-text.ts'
-import { listFilesRecursively } from '../../base/parts/files.ts'
 import {
   type Declaration,
   fingerprintOf,
@@ -11,6 +9,7 @@ import {
 } from '../../base/source/declarations.ts'
 import { isWritten } from './bodies.ts'
 import { helperOwners, parseSymbol } from './plan.ts'
+import { readSourceFiles } from './sources.ts'
 
 export interface ExerciseLocation {
   readonly root: string
@@ -121,12 +120,8 @@ export function isUnusedStub(
 }
 
 function declarationsIn(folder: string): Declaration[] {
-  return listFilesRecursively(join(folder, 'src'))
-    .filter((file) => file.endsWith('.ts'))
-    .flatMap((file) => {
-      const text = readText(join(folder, 'src', file))
-      return parseLeaves(text, file)
-    })
+  return readSourceFiles(folder)
+    .flatMap(({ file, text }) => parseLeaves(text, file))
     .map((each) => ({ ...each, text: each.text.replaceAll(COMMENT_PATTERN, '') }))
 }
 

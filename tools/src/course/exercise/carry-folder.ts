@@ -7,16 +7,12 @@ import { basePartName } from '../../base/parts/find.ts'
 import { filesInSrc, resolveImport } from '../../base/parts/imports.ts'
 import { type CarriedFile, carryFile } from './carry.ts'
 import { type ChangedField, markChangedFields } from './changed-fields.ts'
-import {
-  findGivenCode,
-  fingerprintsOfFile,
-  readGivenCode,
-  recordGivenCode,
-} from './given-code.ts'
+import { findGivenCode, readGivenCode, recordGivenCode } from './given-code.ts'
 import { exportedNames, type IsGone, withGoneImportsErased } from './imports.ts'
 import type { PartPair } from './marks.ts'
 import { OwnModules } from './own-modules.ts'
 import { parseSymbol, plansUpTo, readPlan, updatesFor } from './plan.ts'
+import { readSourceFiles } from './sources.ts'
 import { markTypeErrors } from './type-errors.ts'
 
 type CarriedNames = Omit<CarriedFile, 'text'>
@@ -55,7 +51,7 @@ export function carryFolder(
   const reworded = ((isNextPart && plan.logWording) || []).map(
     (each) => parseSymbol(each).name,
   )
-  const files = listSourceFiles(earlierPartDir).flatMap((file) => {
+  const files = readSourceFiles(earlierPartDir).flatMap(({ file, text: before }) => {
     const [studentPath, targetPath] = [
       findSource(earlierFolder, file),
       findSource(folder, file),
@@ -75,7 +71,7 @@ export function carryFolder(
       reasonsFor: (name) => updatesFor(plan, name).map(({ why }) => why),
       reworded,
       own,
-      before: readText(join(earlierPartDir, file)),
+      before,
       after: readText(join(root, part, targetPath)),
       exercise: readText(join(folder, targetPath)),
     })
@@ -129,16 +125,4 @@ function exportsOf(path: string): string[] | null {
   return path.endsWith('.ts') && existsSync(path)
     ? exportedNames(readText(path), path)
     : null
-}
-
-/** The TypeScript files in the `src` of a part or an exercise. */
-export function listSourceFiles(folder: string): string[] {
-  return filesInSrc(folder).filter((path) => path.endsWith('.ts'))
-}
-
-/** The fingerprints of every declaration in a part. */
-export function fingerprintsIn(folder: string): string[] {
-  return listSourceFiles(folder).flatMap((file) =>
-    fingerprintsOfFile(readText(join(folder, file)), file),
-  )
 }

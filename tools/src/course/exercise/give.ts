@@ -7,16 +7,16 @@ import { readText } from '../../base/cli/read-text.ts'
 import { unbroken } from '../../base/cli/wrap.ts'
 import { findSource } from '../../base/parts/files.ts'
 import { memberName } from '../../base/source/declarations.ts'
-import { findSyntaxError } from '../../base/source/definitions.ts'
+import type { ExerciseLocation } from './added-code.ts'
 import { copyToBackup } from './backup.ts'
 import { bodyTexts, isWritten } from './bodies.ts'
-import { listSourceFiles } from './carry-folder.ts'
 import { type Fit, fitSolutions, type Target } from './fit-solutions.ts'
 import { fingerprintsOfFile, GIVEN_CODE, recordWith } from './given-code.ts'
 import { hasOwnCode } from './marks.ts'
 import { pendingUpdates } from './pending-updates.ts'
-import { helperOwners, parseSymbol, readPlan, shortName } from './plan.ts'
+import { helperOwners, methodsOf, parseSymbol, readPlan, shortName } from './plan.ts'
 import { withPrivateNames } from './rename.ts'
+import { firstSyntaxError, readSourceFiles } from './sources.ts'
 
 export interface GivenMethod {
   /** The file that now has the body, relative to the exercise. */
@@ -27,11 +27,7 @@ export interface GivenMethod {
   readonly otherMatches?: readonly string[]
 }
 
-interface Exercise {
-  readonly root: string
-  readonly part: string
-  readonly folder: string
-}
+type Exercise = Omit<ExerciseLocation, 'exercise'>
 
 /**
  * @param method like `sync` or `FileStorage.sync`.
@@ -89,12 +85,11 @@ function chooseTarget(
 }
 
 function givableSymbols({ root, part, folder }: Exercise): string[] {
-  const updates = existsSync(join(folder, 'src')) ? pendingUpdates(folder) : []
-  const { stages, plumbing = [] } = readPlan(root, part)
+  const plan = readPlan(root, part)
   const symbols = [
-    ...updates.map(({ file, name }) => `${file}#${name}`),
-    ...stages.flatMap(({ write }) => write.map(({ symbol }) => symbol)),
-    ...plumbing,
+    ...pendingUpdates(folder).map(({ file, name }) => `${file}#${name}`),
+    ...methodsOf(plan).map(({ symbol }) => symbol),
+    ...(plan.plumbing ?? []),
   ]
   return [...new Set(symbols)]
 }
@@ -130,11 +125,11 @@ function checkSources({ part, folder }: Exercise): void {
       `exercises/${part} does not exist yet; create it with ${unbroken(`npm run exercise -- ${part}`)}`,
     )
   }
-  for (const file of listSourceFiles(folder)) {
-    const error = findSyntaxError(readText(join(folder, file)), file)
-    if (error)
-      throw new UsageError(`exercises/${part}/${file} has a syntax error at ${error}`)
-  }
+  const broken = firstSyntaxError(folder)
+  if (broken)
+    throw new UsageError(
+      `exercises/${part}/${broken.file} has a syntax error at ${broken.error}`,
+    )
 }
 
 function findTarget({ root, part, folder }: Exercise, symbol: string): Target | null {
@@ -145,9 +140,9 @@ function findTarget({ root, part, folder }: Exercise, symbol: string): Target | 
     .map(([helper]) => parseSymbol(helper).name)
   const current = readText(join(root, part, ours.file))
   // The student may have moved the method's class to another file.
-  for (const file of [findSource(folder, ours.file), ...listSourceFiles(folder)]) {
-    if (file === null) continue
-    const student = readText(join(folder, file))
+  const sources = readSourceFiles(folder)
+  const usual = sources.filter(({ file }) => file === findSource(folder, ours.file))
+  for (const { file, text: student } of [...usual, ...sources]) {
     const body = bodyTexts(student, file).get(name)
     if (body === undefined) continue
     const text = withPrivateNames(current, student, file)

@@ -8,18 +8,12 @@ import { readText } from '../../base/cli/read-text.ts'
 import { basePartName, LAB_FILE, listParts } from '../../base/parts/find.ts'
 import { filesInSrc } from '../../base/parts/imports.ts'
 import { linkPackages } from '../../base/parts/packages.ts'
-import { findSyntaxError } from '../../base/source/definitions.ts'
 import { copyWork, moveToBackup } from './backup.ts'
-import { bodyTexts, isWritten, stubOutBodies } from './bodies.ts'
-import {
-  type CarryReport,
-  carryFolder,
-  fingerprintsIn,
-  listSourceFiles,
-  NOTHING_CARRIED,
-} from './carry-folder.ts'
-import { recordGivenCode } from './given-code.ts'
+import { isWritten, stubOutBodies } from './bodies.ts'
+import { type CarryReport, carryFolder, NOTHING_CARRIED } from './carry-folder.ts'
+import { fingerprintsOfFile, recordGivenCode } from './given-code.ts'
 import { parseSymbol, type SymbolToWrite } from './plan.ts'
+import { findMethod, firstSyntaxError, readSourceFiles } from './sources.ts'
 import { symbolsFrom, symbolsIn, withoutUnusedHelpers } from './stubs.ts'
 import { addSupportFiles, displayPath } from './support-files.ts'
 import type { UpgradeReport } from './upgrade/merge-folder.ts'
@@ -90,7 +84,10 @@ function writeExercise(
   earlierCopy: string | null,
 ): CarryReport {
   copyRecursively(join(root, part, 'src'), join(folder, 'src'))
-  recordGivenCode(folder, fingerprintsIn(join(root, part)))
+  recordGivenCode(
+    folder,
+    readSourceFiles(folder).flatMap(({ file, text }) => fingerprintsOfFile(text, file)),
+  )
   const toWrite = symbolsFrom(root, part, stage)
   const rewrite = (edit: typeof stubOutBodies): void => {
     for (const file of new Set(toWrite.map(({ symbol }) => parseSymbol(symbol).file))) {
@@ -135,36 +132,24 @@ function upgradeExercise(
 }
 
 function isStub(folder: string, symbol: string): boolean {
-  const { file, name } = parseSymbol(symbol)
-  const body = bodyTexts(readText(join(folder, file)), file).get(name)
+  const { body } = findMethod(folder, symbol)
   return body === undefined || !isWritten(body)
 }
 
-/** @throws UsageError unless `from` is an exercise for this part or an earlier one. */
+/** @throws UsageError unless `from` is an exercise for this part or an earlier one, and parses. */
 function earlierExercise({ root, part, from = '' }: ExerciseOptions): string {
   const parts = listParts(root)
   const allowedParts = parts.slice(0, parts.indexOf(part) + 1)
   const isExercise =
     existsSync(join(from, LAB_FILE)) && from !== join(root, basename(from))
   if (isExercise && allowedParts.includes(basePartName(from))) {
-    checkSyntax(from, displayPath(root, from))
-    return from
+    const broken = firstSyntaxError(from)
+    if (!broken) return from
+    throw new UsageError(
+      `cannot carry over ${displayPath(root, from)}/${broken.file}: ${broken.error}; fix it, or use --fresh`,
+    )
   }
   throw new UsageError(
     `${displayPath(root, from)} is not an exercise for ${part} or an earlier part, such as exercises/part1`,
   )
-}
-
-/**
- * @throws UsageError if a file has a syntax error, since it couldn't be carried over.
- */
-function checkSyntax(exercise: string, name: string): void {
-  for (const file of listSourceFiles(exercise)) {
-    const error = findSyntaxError(readText(join(exercise, file)), file)
-    if (error) {
-      throw new UsageError(
-        `cannot carry over ${name}/${file}: ${error}; fix it, or use --fresh`,
-      )
-    }
-  }
 }

@@ -1,9 +1,7 @@
-import { join } from 'node:path'
-import { readText } from '../../base/cli/read-text.ts'
 import { lineAt } from '../../base/source/text.ts'
 import { findBodies, isWritten } from './bodies.ts'
-import { listSourceFiles } from './carry-folder.ts'
 import { needsUpdate } from './marks.ts'
+import { readSourceFiles } from './sources.ts'
 
 export interface PendingUpdate {
   /** Relative to the exercise. */
@@ -18,8 +16,7 @@ export interface PendingUpdate {
  * for an update, or the student has made them `#private`.
  */
 export function pendingUpdates(folder: string): PendingUpdate[] {
-  return listSourceFiles(folder).flatMap((file) => {
-    const text = readText(join(folder, file))
+  return readSourceFiles(folder).flatMap(({ file, text }) => {
     if (isWritten(text)) return []
     return findBodies(text, file).flatMap(({ name, start, text: body }) => {
       const isPending = needsUpdate(body) || (name.includes('#') && !isWritten(body))

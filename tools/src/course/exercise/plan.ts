@@ -162,6 +162,16 @@ export function plansUpTo(
     .map((each) => ({ part: each, plan: readPlan(root, each) }))
 }
 
+/** The methods that a plan assigns, in the order of its stages. */
+export function methodsOf({ stages }: ExercisePlan): SymbolToWrite[] {
+  return stages.flatMap(({ write }) => write)
+}
+
+/** The methods that a part's exercise and the earlier ones assign. */
+export function methodsUpTo(root: string, part: string): SymbolToWrite[] {
+  return plansUpTo(root, part).flatMap(({ plan }) => methodsOf(plan))
+}
+
 /** Why a declaration like `Sessions.expire` changes in the plan's part. */
 export function updatesFor(
   { updates = [] }: ExercisePlan,
@@ -180,9 +190,9 @@ export function helperSymbols({ symbol, helpers = [] }: SymbolToWrite): string[]
 /** Maps each helper in a part's code to the method that it's part of, as symbols. */
 export function helperOwners(root: string, part: string): Map<string, string> {
   return new Map(
-    plansUpTo(root, part)
-      .flatMap(({ plan }) => plan.stages.flatMap(({ write }) => write))
-      .flatMap((method) => helperSymbols(method).map((each) => [each, method.symbol])),
+    methodsUpTo(root, part).flatMap((method) =>
+      helperSymbols(method).map((each) => [each, method.symbol]),
+    ),
   )
 }
 

@@ -17,14 +17,17 @@ import {
 } from '../../base/source/declarations.ts'
 import { findSyntaxError } from '../../base/source/definitions.ts'
 import { isWritten } from './bodies.ts'
-import { type ExercisePlan, helperOwners, parseSymbol, plansUpTo } from './plan.ts'
+import {
+  type ExercisePlan,
+  helperOwners,
+  methodsOf,
+  methodsUpTo,
+  parseSymbol,
+} from './plan.ts'
 import { withPrivateNames } from './rename.ts'
 
-/** Contents to use for a file instead of what is on disk. */
-export interface FileOverride {
-  readonly path: string
-  readonly text: string
-}
+/** The text to run in place of some files, by their absolute paths. */
+export type SourceOverrides = ReadonlyMap<string, string>
 
 interface Source {
   readonly path: string
@@ -52,9 +55,9 @@ export class SolutionPatcher {
     folder: string,
     plan: ExercisePlan,
   ): SolutionPatcher | null {
-    const symbols = symbolsOf(plan)
+    const symbols = methodsOf(plan).map(({ symbol }) => symbol)
     // A bug can also be in code that was carried over from an earlier exercise.
-    const inherited = plansUpTo(root, part).flatMap(({ plan }) => symbolsOf(plan))
+    const inherited = methodsUpTo(root, part).map(({ symbol }) => symbol)
     const files = new Set([...symbols, ...inherited].map((s) => parseSymbol(s).file))
     const sources = [...files].flatMap((file): Source[] => {
       const path = findSource(folder, file)
@@ -100,23 +103,20 @@ export class SolutionPatcher {
    * The student's files, using the solution for these methods and for all stubs.
    * Everything else stays, on the same line.
    */
-  with(symbols: readonly string[]): FileOverride[] {
+  with(symbols: readonly string[]): SourceOverrides {
     const replaced = new Set([...this.missing, ...symbols])
-    return this.sources.map(({ file, path, student, solution }) => {
+    const texts = this.sources.map(({ file, path, student, solution }) => {
       const isReplaced = ({ name, bodyStart }: Declaration) =>
         bodyStart !== null && replaced.has(this.methodOf(file, name))
-      return { path, text: printBlock(patchBlock(student, solution, isReplaced)) }
+      return [path, printBlock(patchBlock(student, solution, isReplaced))] as const
     })
+    return new Map(texts)
   }
 
   private methodOf(file: string, name: string): string {
     const symbol = `${file}#${name}`
     return this.owners.get(symbol) ?? symbol
   }
-}
-
-function symbolsOf({ stages }: ExercisePlan): string[] {
-  return stages.flatMap(({ write }) => write.map(({ symbol }) => symbol))
 }
 
 /** Swaps in the solution's declarations. By default, the others keep their lines. */

@@ -4,27 +4,13 @@ import { join } from 'node:path'
 import { createTempDir, removeIfPossible } from '../../base/cli/cleanup.ts'
 import { copyRecursively } from '../../base/cli/files.ts'
 import { readText } from '../../base/cli/read-text.ts'
-import { listFilesRecursively } from '../../base/parts/files.ts'
 import { lineAt } from '../../base/source/text.ts'
+import type { Diagnosis } from '../../sim/diagnose/diagnosis.ts'
 import { STUB_PREFIX } from '../../sim/diagnose/stub.ts'
 import { findTypeErrors, runTypeChecker } from '../../sim/diagnose/type-errors.ts'
 import { bodyTexts, findBodies, isWritten, replaceBodies } from './bodies.ts'
 import { hasOwnCode, withTodoAbove } from './marks.ts'
-
-export interface TypeErrorLocation {
-  /** Relative to the exercise. */
-  readonly file: string
-  readonly line: number
-  readonly message: string
-}
-
-export function typeErrorsIn(root: string, folder: string): TypeErrorLocation[] {
-  return runTypeChecker(root, folder).map(({ file, line, problem }) => ({
-    file,
-    line,
-    message: problem,
-  }))
-}
+import { readSourceFiles } from './sources.ts'
 
 /** By their paths in the exercise. */
 export type FileTexts = ReadonlyMap<string, string>
@@ -64,7 +50,7 @@ export function markTypeErrors(root: string, folder: string, part: string): numb
   // From the bottom up, so that the remaining line numbers stay valid.
   const errors = typeErrorsWithoutThrows(root, folder).sort((a, b) => b.line - a.line)
   let markCount = 0
-  for (const { file, line, message } of errors) {
+  for (const { file, line, problem } of errors) {
     const text = readText(join(folder, file))
     const isInStub = findBodies(text, file).some(
       ({ start, end, text: body }) =>
@@ -74,7 +60,7 @@ export function markTypeErrors(root: string, folder: string, part: string): numb
         !hasOwnCode(body),
     )
     if (isInStub) continue
-    writeFileSync(join(folder, file), withTodoAbove(text, line, { to: part }, message))
+    writeFileSync(join(folder, file), withTodoAbove(text, line, { to: part }, problem))
     markCount += 1
   }
   return markCount
@@ -84,24 +70,20 @@ export function markTypeErrors(root: string, folder: string, part: string): numb
  * The errors that the student will see after deleting the throws above their code. The
  * compiler doesn't narrow types in unreachable code, so it would report false ones.
  */
-function typeErrorsWithoutThrows(root: string, folder: string): TypeErrorLocation[] {
-  const sources = listFilesRecursively(join(folder, 'src'))
-    .map((file) => join(folder, 'src', file))
-    .filter((path) => path.endsWith('.ts'))
-    .map((path) => ({ path, text: readText(path) }))
-    .filter(({ text }) => hasOwnCode(text))
+function typeErrorsWithoutThrows(root: string, folder: string): Diagnosis[] {
+  const sources = readSourceFiles(folder).filter(({ text }) => hasOwnCode(text))
   try {
-    for (const { path, text } of sources) {
-      const bodies = [...bodyTexts(text, path)]
+    for (const { file, text } of sources) {
+      const bodies = [...bodyTexts(text, file)]
         .filter(([, body]) => hasOwnCode(body))
         .map(([name, body]): [string, string] => [
           name,
           body.replace(`throw new Error('${STUB_PREFIX}`, '// $&'),
         ])
-      writeFileSync(path, replaceBodies(text, path, new Map(bodies)))
+      writeFileSync(join(folder, file), replaceBodies(text, file, new Map(bodies)))
     }
-    return typeErrorsIn(root, folder)
+    return runTypeChecker(root, folder)
   } finally {
-    for (const { path, text } of sources) writeFileSync(path, text)
+    for (const { file, text } of sources) writeFileSync(join(folder, file), text)
   }
 }

@@ -10,7 +10,7 @@ import {
 import { findEscapes } from '../../sim/diagnose/escapes.ts'
 import { describeSuspects } from '../../sim/diagnose/index.ts'
 import { warnIfSolutionIsEdited } from '../exercise/edited-solution.ts'
-import { plansUpTo, shortName } from '../exercise/plan.ts'
+import { methodsUpTo, shortName } from '../exercise/plan.ts'
 import type { TracedFailure } from './failure.ts'
 
 interface Diagnosed {
@@ -25,9 +25,7 @@ export async function diagnoseSubmission(
 ): Promise<Diagnosed> {
   const part = basePartName(code.name)
   // Where the student has a stub, our code runs, and may call any of these.
-  const assigned = plansUpTo(code.root, part)
-    .flatMap(({ plan }) => plan.stages.flatMap(({ write }) => write))
-    .map(({ symbol }) => shortName(symbol))
+  const assigned = methodsUpTo(code.root, part).map(({ symbol }) => shortName(symbol))
   const escapes = await findEscapes(code.folder, assigned)
   const harmful = escapes.filter(({ isHarmless }) => !isHarmless)
   const hasRun = failure && failure.kind !== 'unwritten' && failure.kind !== 'unloadable'

@@ -1,11 +1,8 @@
 /** Explains a failure: what went wrong, when, how to reproduce it, and what to read. */
 import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
 import { slashed } from '../../base/cli/platform.ts'
-import { readText } from '../../base/cli/read-text.ts'
 import { unbroken } from '../../base/cli/wrap.ts'
-import { findSource } from '../../base/parts/files.ts'
 import { memberName } from '../../base/source/declarations.ts'
 import { summarizeDiff } from '../../sim/diagnose/difference.ts'
 import type { Runaway } from '../../sim/diagnose/runaway.ts'
@@ -22,11 +19,12 @@ import {
   type TestError,
 } from '../dotest/failure.ts'
 import type { TestFailure as FailedTest } from '../dotest/tests.ts'
-import { isUnusedStub } from '../exercise/added-code.ts'
-import { bodyTexts, isWritten } from '../exercise/bodies.ts'
+import { type ExerciseLocation, isUnusedStub } from '../exercise/added-code.ts'
+import { isWritten } from '../exercise/bodies.ts'
 import { pendingUpdates } from '../exercise/pending-updates.ts'
-import { parseSymbol, type Stage, shortName } from '../exercise/plan.ts'
+import { type Stage, shortName } from '../exercise/plan.ts'
 import { pendingPlumbing } from '../exercise/plumbing.ts'
+import { findMethod } from '../exercise/sources.ts'
 import { explorerReplayCommand } from './exercise.ts'
 import { type BugHint, findRequirement, type Requirement } from './hint.ts'
 import { inLearnerTests } from './learner-tests.ts'
@@ -84,12 +82,7 @@ export interface GradeCounterexample {
 }
 
 /** The exercise and the stage that a failure belongs to. */
-export interface FailureContext {
-  readonly root: string
-  readonly part: string
-  readonly exercise: string
-  /** The exercise's folder. */
-  readonly folder: string
+export interface FailureContext extends ExerciseLocation {
   readonly stage: Stage
   readonly outDir: string
   /** The hint for the bug, if there is one. */
@@ -217,11 +210,9 @@ export function unwrittenFailure(context: FailureContext): TracedFailure | null 
       : ''
     return { ...baseFailure(context, null), kind: 'unwritten', why, details }
   }
-  const firstStub = context.stage.write.find(({ symbol }) => {
-    const { file, name } = parseSymbol(symbol)
-    const text = readText(join(context.folder, findSource(context.folder, file) ?? file))
-    return !isWritten(bodyTexts(text, file).get(name) ?? '')
-  })
+  const firstStub = context.stage.write.find(
+    ({ symbol }) => !isWritten(findMethod(context.folder, symbol).body ?? ''),
+  )
   if (!firstStub) return null
   const method = shortName(firstStub.symbol)
   const why = `${method} is not written yet (${firstStub.sections})`

@@ -1,11 +1,6 @@
-/** Picks the hint for a bug: which method, what it does wrong, and why that matters. */
-import { join } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
-import { readText } from '../../base/cli/read-text.ts'
-import { findSource } from '../../base/parts/files.ts'
 import { failingLine, type TestError } from '../dotest/failure.ts'
 import { addedCodeUsedBy, type ExerciseLocation } from '../exercise/added-code.ts'
-import { bodyTexts } from '../exercise/bodies.ts'
 import {
   type KnownBug,
   parseSymbol,
@@ -14,6 +9,7 @@ import {
   shortName,
   updatesFor,
 } from '../exercise/plan.ts'
+import { findMethod } from '../exercise/sources.ts'
 
 export interface BugHint {
   /** The method's full name: `src/raft.ts#ConsensusModule.requestVote`. */
@@ -99,18 +95,14 @@ function hintForMethod(
   const reading = fallback ?? owningExercise
   // A method's reason explains its known bugs, and may have nothing to do with this one.
   const isReasonRelevant = knownBug || fallback || !owningExercise?.mistakes
-  const { file, name } = parseSymbol(method)
-  const studentPath = findSource(folder, file) ?? file
-  const text = readText(join(folder, studentPath))
-  const body = bodyTexts(text, studentPath).get(name) ?? ''
-  const line = text.slice(0, text.indexOf(body)).split('\n').length
+  const { file, line } = findMethod(folder, method)
   const { helpers, callees, sharers } = addedCodeUsedBy(location, method)
   return {
     symbol: method,
     method: shortName(method),
     // Our version of the method ignores added fields, which can hide another one's bug.
     related: [...helpers, ...callees, ...sharers],
-    location: `${exercise}/${studentPath}:${line}`,
+    location: `${exercise}/${file}:${line}`,
     description: knownBug?.says ?? null,
     read: reading ? { ...reading, chapter: knownBug?.chapter ?? reading.chapter } : null,
     isForRequirement: requirement !== undefined,

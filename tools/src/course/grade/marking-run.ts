@@ -69,7 +69,7 @@ export class MarkingRun implements Results {
   async explore(seeds: number): Promise<void> {
     if (this.hasGivenUp) return
     // The other cores are busy with other students.
-    const reply = await this.send({ kind: 'explore', seeds, jobs: 1, texts: [] })
+    const reply = await this.send({ kind: 'explore', seeds, jobs: 1, texts: new Map() })
     if (reply.kind === 'stopped')
       this.fail('', `The explorer ${reply.reason}`, !reply.isRepeatable)
     if (reply.kind !== 'explored') return
@@ -103,7 +103,7 @@ export class MarkingRun implements Results {
       kind: 'tests',
       names,
       seeds,
-      texts: [],
+      texts: new Map(),
       mustFinish: true,
     })
     if (reply.kind === 'stopped') {
@@ -125,8 +125,8 @@ export class MarkingRun implements Results {
 
   private async load(): Promise<boolean> {
     const { plan, context } = this
-    const { part, exercise: name, folder } = context
-    const sources = { part, name, folder, files: plan.files, pickFrom: plan.pickFrom }
+    const { part, folder } = context
+    const sources = { part, folder, files: plan.files, pickFrom: plan.pickFrom }
     const reply = await this.send({ kind: 'load', sources })
     if (reply.kind === 'loaded')
       this.stages = plan.stages.map((stage) => testsForStage(plan, stage, reply.names))

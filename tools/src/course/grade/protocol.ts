@@ -5,7 +5,7 @@ import type { FailingCase } from '../../sim/explore/case.ts'
 import type { Violation } from '../../sim/explore/run.ts'
 import type { Schedule } from '../../sim/explore/schedule.ts'
 import type { TestFailure } from '../dotest/tests.ts'
-import type { FileOverride } from '../exercise/solution-patcher.ts'
+import type { SourceOverrides } from '../exercise/solution-patcher.ts'
 
 export type RunnerRequest =
   | { readonly kind: 'load'; readonly sources: Submission }
@@ -21,17 +21,17 @@ export type RunnerRequest =
       readonly mayStopEarly?: boolean
       /** Exits if a test fills the memory, since the tests after it then don't run. */
       readonly mustFinish?: boolean
-      readonly texts: readonly FileOverride[]
+      readonly texts: SourceOverrides
     }
   | (ExploreOptions & {
       readonly kind: 'explore'
       readonly seeds: number
-      readonly texts: readonly FileOverride[]
+      readonly texts: SourceOverrides
     })
   | {
       readonly kind: 'replay'
       readonly failingCase: FailingCase
-      readonly texts: readonly FileOverride[]
+      readonly texts: SourceOverrides
       /** Writes a test log with this title and replay command. */
       readonly log?: {
         readonly file: string
@@ -59,8 +59,6 @@ export interface RunnerProgress {
 /** The student's code, and the part whose tests check it. */
 export interface Submission {
   readonly part: string
-  /** The name on the command line, like `exercises/part1`. */
-  readonly name: string
   readonly folder: string
   /** The test files, relative to the part. */
   readonly files: readonly string[]

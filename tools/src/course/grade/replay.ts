@@ -163,7 +163,7 @@ function writeCopy(
   for (const file of listFilesRecursively(join(folder, 'src'))) {
     write(`src/${file}`, readText(join(folder, 'src', file)))
   }
-  for (const { path, text } of trials.textsWith(fromSolution))
+  for (const [path, text] of trials.textsWith(fromSolution))
     write(relative(folder, path), text)
   for (const file of testFilesOf(join(root, part)).map((name) => `test/${name}`))
     write(file, withImportsOfCopy(copyDir, readText(join(root, part, file)), file))

@@ -1,11 +1,10 @@
 /** Explains a drop in the score, since even a correct change can cause one. */
 import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { writeFileAtomic } from '../../base/cli/atomic-write.ts'
-import { listFilesRecursively } from '../../base/parts/files.ts'
-import { bodyTexts } from '../exercise/bodies.ts'
+import { findBodies } from '../exercise/bodies.ts'
 import { shortName } from '../exercise/plan.ts'
+import { readSourceFiles } from '../exercise/sources.ts'
 import type { Grade } from './grade.ts'
 
 interface SavedGrade {
@@ -46,14 +45,12 @@ export async function explainScoreDrop(
 }
 
 function hashMethods(folder: string): Record<string, string> {
-  const files = listFilesRecursively(join(folder, 'src')).filter((path) =>
-    path.endsWith('.ts'),
-  )
   return Object.fromEntries(
-    files.flatMap((file) =>
-      [...bodyTexts(readFileSync(join(folder, 'src', file), 'utf8'), file)].map(
-        ([name, body]) => [`${file}#${name}`, shortHash(body)],
-      ),
+    readSourceFiles(folder).flatMap(({ file, text }) =>
+      findBodies(text, file).map((body) => [
+        `${file.slice('src/'.length)}#${body.name}`,
+        shortHash(body.text),
+      ]),
     ),
   )
 }

@@ -1,7 +1,7 @@
-/** Runs in the test thread, and records each test in case it never finishes. */
+/** Runs in the test thread, and records its progress in case a test never finishes. */
 
 import { appendFileSync } from 'node:fs'
-import { beforeEach } from 'vitest'
+import { afterEach, beforeEach } from 'vitest'
 import { muteConsole } from '../../base/cli/mute-console.ts'
 import { clearRunaway } from '../../sim/diagnose/runaway.ts'
 import { guardTests } from '../../sim/diagnose/test-setup.ts'
@@ -17,4 +17,9 @@ beforeEach(({ task }) => {
   // Calling it is a bug, but that bug should fail the same tests every time.
   Math.random = randomStreams(1)()
   appendFileSync(process.env.RAFT_GRADE_AT ?? '', `${task.fullTestName}\n`)
+})
+
+afterEach(({ task }) => {
+  if (task.result?.state !== 'fail') return
+  appendFileSync(process.env.RAFT_GRADE_FAILED ?? '', `${task.fullTestName}\n`)
 })

@@ -12,6 +12,7 @@ import {
 import { bodyTexts } from '../exercise/bodies.ts'
 import {
   helperSymbols,
+  methodsOf,
   parseSymbol,
   partsWithExercise,
   readPlan,
@@ -115,9 +116,10 @@ function exerciseMethods(root: string): Set<string> {
 }
 
 function solutionSymbols(root: string, part: string): string[] {
-  return readPlan(root, part)
-    .stages.flatMap(({ write }) => write)
-    .flatMap((method) => [method.symbol, ...helperSymbols(method)])
+  return methodsOf(readPlan(root, part)).flatMap((method) => [
+    method.symbol,
+    ...helperSymbols(method),
+  ])
 }
 
 /** A space would end a Markdown link. */

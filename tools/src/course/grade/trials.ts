@@ -3,7 +3,7 @@
 import type { MutedCall } from '../../base/cli/mute-console.ts'
 import type { ExerciseLocation } from '../exercise/added-code.ts'
 import type { ExercisePlan } from '../exercise/plan.ts'
-import { type FileOverride, SolutionPatcher } from '../exercise/solution-patcher.ts'
+import { SolutionPatcher, type SourceOverrides } from '../exercise/solution-patcher.ts'
 import type {
   ExploreOptions,
   RunnerRequest,
@@ -63,14 +63,14 @@ export class Trials {
   }
 
   /** The student's files, using the solution for stubs and the `given` methods. */
-  textsWith(fromSolution: readonly string[]): FileOverride[] {
-    return this.patcher?.with(fromSolution) ?? []
+  textsWith(fromSolution: readonly string[]): SourceOverrides {
+    return this.patcher?.with(fromSolution) ?? new Map()
   }
 
   async load(): Promise<Reply<'loaded' | 'unloadable'>> {
-    const { part, exercise: name, folder } = this.location
+    const { part, folder } = this.location
     const { files, pickFrom } = this.plan
-    const sources = { part, name, folder, files, pickFrom }
+    const sources = { part, folder, files, pickFrom }
     this.runner ??= new SubmissionRunner(this.cpuLimitS)
     this.loadReply ??= (await this.runner.send({
       kind: 'load',

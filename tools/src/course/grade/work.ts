@@ -1,18 +1,16 @@
 /** The child process that runs the student's code. It is killed if that code hangs. */
 
 import { appendFileSync, existsSync } from 'node:fs'
-import { dirname, join, normalize } from 'node:path'
-import { fileURLToPath } from 'node:url'
+import { dirname, join } from 'node:path'
 import type { VitestPluginContext } from 'vitest/node'
 import { idleDetector } from '../../base/cli/idle.ts'
 import { muteConsole } from '../../base/cli/mute-console.ts'
-import { relativePath, slashed } from '../../base/cli/platform.ts'
-import { readText } from '../../base/cli/read-text.ts'
+import { slashed } from '../../base/cli/platform.ts'
 import { ROOT } from '../../base/cli/root.ts'
 import { workerCount } from '../../base/cli/workers.ts'
 import { compileSources } from '../../base/parts/compile.ts'
 import { sourceInCopy } from '../../base/parts/copy.ts'
-import { listFilesRecursively } from '../../base/parts/files.ts'
+import { cpuMsSince } from '../../sim/diagnose/cpu-time.ts'
 import { instrument } from '../../sim/diagnose/instrument.ts'
 import { clearRunaway, readRunaway } from '../../sim/diagnose/runaway.ts'
 import { Explorer, TERMINATION_INVARIANT } from '../../sim/explore/explorer.ts'
@@ -24,8 +22,10 @@ import { generatorOptionsFor } from '../../sim/explore/search.ts'
 import { shrink } from '../../sim/explore/shrink.ts'
 import { logCase } from '../../sim/explore/timeline.ts'
 import { isOutOfMemory } from '../dotest/failure.ts'
+import { guardPlugin } from '../dotest/guard-plugin.ts'
 import { LoadError, PartTests, standaloneConfig } from '../dotest/tests.ts'
-import type { FileOverride } from '../exercise/solution-patcher.ts'
+import type { SourceOverrides } from '../exercise/solution-patcher.ts'
+import { readSourceFiles } from '../exercise/sources.ts'
 import { findEarlyViolation } from './early-violation.ts'
 import {
   EXIT_CPU_LIMIT,
@@ -58,8 +58,6 @@ muteConsole((call) =>
 
 let currentSubmission: Submission | null = null
 let partTests: PartTests | null = null
-/** Replacement contents for the student's files, by path. */
-let overrides: ReadonlyMap<string, string> = new Map()
 
 process.on('message', (request: RunnerRequest) => void handleRequest(request))
 
@@ -84,11 +82,6 @@ setInterval(() => {
     process.exit(EXIT_CPU_LIMIT)
   if (idleMs >= HANG_TIMEOUT_MS) process.exit(EXIT_HUNG)
 }, WATCHDOG_INTERVAL_MS)
-
-function cpuMsSince(since: NodeJS.CpuUsage): number {
-  const { user, system } = process.cpuUsage(since)
-  return (user + system) / 1000
-}
 
 function noteProgress(): void {
   cpuAtProgress = process.cpuUsage()
@@ -129,15 +122,15 @@ async function load({
     // The watchdog counts CPU time instead.
     testTimeout: 0,
     hookTimeout: 0,
-    setupFiles: [
-      join(import.meta.dirname, 'setup.ts'),
-      fileURLToPath(new URL('./record-failures.ts', import.meta.url)),
-    ],
+    setupFiles: [join(import.meta.dirname, 'setup.ts')],
     disableConsoleIntercept: true,
   }
-  partTests = await PartTests.openWithConfig(config, [
+  const overrides = new Map<string, string>()
+  const plugins = [
     redirectSourcesPlugin(part, folder),
-  ])
+    guardPlugin(folder, '', overrides, (file) => /^src\/.+\.ts$/.test(file)),
+  ]
+  partTests = await PartTests.openWithConfig(config, plugins, null, overrides)
   // Vitest's listener exits, but a replay reports the student's rejection as a violation.
   process.removeAllListeners('unhandledRejection')
   try {
@@ -155,20 +148,13 @@ async function load({
 /** Makes the part's tests import the student's files instead of the part's `src`. */
 function redirectSourcesPlugin(part: string, folder: string) {
   const testDir = join(ROOT, part, 'test')
-  const sourcePaths = new Set(sourcesIn(folder))
   return {
-    name: 'taking',
+    name: 'redirect-sources',
     enforce: 'pre' as const,
     resolveId(path: string, importer = '') {
       const from = dirname(importer)
       const source = sourceInCopy(join(ROOT, part), folder, { path, from })
       return source && slashed(source)
-    },
-    load(id: string) {
-      const path = normalize(id)
-      return sourcePaths.has(path)
-        ? readInstrumented(folder, path, overrides.get(path))
-        : null
     },
     // Cache compiled files, except for tests and the student's files.
     configureVitest({ experimental_defineCacheKeyGenerator }: VitestPluginContext) {
@@ -179,34 +165,9 @@ function redirectSourcesPlugin(part: string, folder: string) {
   }
 }
 
-function sourcesIn(folder: string): string[] {
-  return listFilesRecursively(join(folder, 'src'))
-    .filter((file) => file.endsWith('.ts'))
-    .map((file) => join(folder, 'src', file))
-}
-
-/** A student's file, or its replacement, with guards against infinite loops. */
-function readInstrumented(
-  folder: string,
-  path: string,
-  replacement: string | undefined,
-): string {
-  const file = relativePath(folder, path)
-  return instrument(replacement ?? readText(path), file)
-}
-
-/** Installs replacement file contents, and reloads the files that changed. */
-async function applyOverrides(replacements: readonly FileOverride[]): Promise<void> {
-  const before = overrides
-  overrides = new Map(replacements.map(({ path, text }) => [normalize(path), text]))
-  const paths = new Set([...before.keys(), ...overrides.keys()])
-  const changed = [...paths].filter((path) => before.get(path) !== overrides.get(path))
-  await partTests?.invalidate(changed)
-}
-
 async function runTests(request: Extract<RunnerRequest, { kind: 'tests' }>) {
   const { names, seeds, seed, log } = request
-  await applyOverrides(request.texts)
+  partTests?.overrideSources(request.texts)
   // The tests read their settings from the environment when they are loaded.
   Object.assign(process.env, {
     RAFT_NETWORK: 'simulated',
@@ -232,11 +193,11 @@ async function runTests(request: Extract<RunnerRequest, { kind: 'tests' }>) {
 
 function compile(
   { part, folder }: Submission,
-  fileOverrides: readonly FileOverride[],
+  overrides: SourceOverrides,
 ): Promise<string> {
-  const replacements = sourcesIn(folder).map((path) => {
-    const replacement = fileOverrides.find((each) => each.path === path)
-    return { path, text: readInstrumented(folder, path, replacement?.text) }
+  const replacements = readSourceFiles(folder).map(({ file, text }) => {
+    const path = join(folder, file)
+    return { path, text: instrument(overrides.get(path) ?? text, file) }
   })
   return compileSources(part, folder, replacements)
 }

@@ -4,6 +4,7 @@
  */
 import { getHeapStatistics } from 'node:v8'
 import type { Site } from '../../base/source/syntax-tree.ts'
+import { cpuMsSince } from './cpu-time.ts'
 import { discardFlood } from './flood.ts'
 import { type Runaway, RunawayError, writeRunaway } from './runaway.ts'
 import { noteRpc, watchTimer } from './stale-timers.ts'
@@ -83,12 +84,11 @@ class LoopGuard {
     }
     // CPU time includes other threads. Elapsed time includes other processes, and any
     // time spent at a breakpoint.
-    const { user, system } = process.cpuUsage(this.baseline.cpu)
+    const usedMs = Math.min(elapsedMs - this.pausedMs, cpuMsSince(this.baseline.cpu))
     const limitMs = knownLoops.has(this.site)
       ? KNOWN_LOOP_CPU_LIMIT_MS
       : LOOP_CPU_LIMIT_MS
-    if (Math.min(elapsedMs - this.pausedMs, (user + system) / 1000) > limitMs)
-      abort(this.site, STUCK_MESSAGE)
+    if (usedMs > limitMs) abort(this.site, STUCK_MESSAGE)
   }
 }
 

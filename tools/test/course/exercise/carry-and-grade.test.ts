@@ -11,8 +11,8 @@ import { giveMethod, giveMethods } from '../../../src/course/exercise/give.ts'
 import { makeExercise } from '../../../src/course/exercise/make.ts'
 import { pendingUpdates } from '../../../src/course/exercise/pending-updates.ts'
 import { pendingPlumbing } from '../../../src/course/exercise/plumbing.ts'
-import { typeErrorsIn } from '../../../src/course/exercise/type-errors.ts'
 import { grade } from '../../../src/course/grade/grade.ts'
+import { runTypeChecker } from '../../../src/sim/diagnose/type-errors.ts'
 import { quote } from '../../support/quote.ts'
 import { copySolution, newFolderPath, replaceInFile, SLOW } from './copy.ts'
 import { readVariation, variationNames } from './variations.ts'
@@ -34,7 +34,7 @@ function carryOver(from: string, part: string) {
 
 /** The errors with no TODO on the line above them or in their method. */
 function unmarkedErrors(folder: string) {
-  return typeErrorsIn(ROOT, folder).filter(({ file, line }) => {
+  return runTypeChecker(ROOT, folder).filter(({ file, line }) => {
     const text = readText(join(folder, file))
     const method = findDefinitions(text, file).findLast(
       ({ firstLine }) => firstLine <= line,
@@ -209,6 +209,6 @@ test(
     expect(giveMethods(location, methods)).toMatchObject([{ kept }, { kept }])
     expect(pendingUpdates(folder).map(({ name }) => name)).toEqual(entangled)
     expect(pendingUpdates(kept)).toHaveLength(3)
-    expect(typeErrorsIn(ROOT, folder)).toEqual([])
+    expect(runTypeChecker(ROOT, folder)).toEqual([])
   },
 )

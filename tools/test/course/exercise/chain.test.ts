@@ -11,7 +11,6 @@ import {
   printBlock,
 } from '../../../src/base/source/declarations.ts'
 import { bodyTexts } from '../../../src/course/exercise/bodies.ts'
-import { listSourceFiles } from '../../../src/course/exercise/carry-folder.ts'
 import { withOwnImports } from '../../../src/course/exercise/imports.ts'
 import { makeExercise } from '../../../src/course/exercise/make.ts'
 import { pendingUpdates } from '../../../src/course/exercise/pending-updates.ts'
@@ -23,8 +22,9 @@ import {
   updatesFor,
 } from '../../../src/course/exercise/plan.ts'
 import { patchBlock } from '../../../src/course/exercise/solution-patcher.ts'
-import { typeErrorsIn } from '../../../src/course/exercise/type-errors.ts'
+import { readSourceFiles } from '../../../src/course/exercise/sources.ts'
 import { groupBy } from '../../../src/inspect/logs/shared/group-by.ts'
+import { runTypeChecker } from '../../../src/sim/diagnose/type-errors.ts'
 import { newFolderPath, SLOW } from './copy.ts'
 
 const PARTS = partsWithExercise(ROOT)
@@ -41,7 +41,7 @@ function* exercises() {
 
 test('untouched exercises type-check', { ...SLOW, tags: 'slow' }, () => {
   for (const { part, folder } of exercises()) {
-    expect(typeErrorsIn(ROOT, folder), part).toEqual([])
+    expect(runTypeChecker(ROOT, folder), part).toEqual([])
   }
 })
 
@@ -65,7 +65,7 @@ test('solved exercises type-check after their updates, and each update says why'
     expect(pending.filter((symbol) => logWording.includes(symbol))).toEqual([])
     expect(toWrite).toEqual(readPlan(ROOT, part).stages.flatMap(({ write }) => write))
     // Unlike our parser, the compiler rejects a name that is declared twice.
-    for (const file of listSourceFiles(folder))
+    for (const { file } of readSourceFiles(folder))
       transformSync(readText(join(folder, file)), { loader: 'ts' })
     updateCount += updates.length
     const methods = [...updates, ...toWrite.map(({ symbol }) => parseSymbol(symbol))]
@@ -76,7 +76,7 @@ test('solved exercises type-check after their updates, and each update says why'
         file,
         some.map(({ name }) => name),
       )
-    expect(typeErrorsIn(ROOT, folder), part).toEqual([])
+    expect(runTypeChecker(ROOT, folder), part).toEqual([])
   }
   expect(updateCount).toBeGreaterThan(50)
 })

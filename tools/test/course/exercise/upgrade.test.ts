@@ -7,12 +7,12 @@ import { readText } from '../../../src/base/cli/read-text.ts'
 import { ROOT } from '../../../src/base/cli/root.ts'
 import { FOLDER_FORMAT, linkPackages } from '../../../src/base/parts/packages.ts'
 import { makeExercise } from '../../../src/course/exercise/make.ts'
-import { typeErrorsIn } from '../../../src/course/exercise/type-errors.ts'
 import {
   exerciseTarget,
   upgradeFiles,
   writeFiles,
 } from '../../../src/course/exercise/upgrade/upgrade.ts'
+import { runTypeChecker } from '../../../src/sim/diagnose/type-errors.ts'
 import { newFolderPath } from './copy.ts'
 import { NO_NEWS, oldExercise, solved } from './old-folders.ts'
 
@@ -42,7 +42,7 @@ function upgrade(part: string, base: ReadonlyMap<string, string>, ...edits: Edit
   const typeErrors = () => {
     writeFiles(folder, files)
     linkPackages(ROOT, folder)
-    return typeErrorsIn(ROOT, folder)
+    return runTypeChecker(ROOT, folder)
   }
   return { files, report, typeErrors, raft: files.get(RAFT) ?? '' }
 }
@@ -281,5 +281,5 @@ test('--force --from keeps half-written methods and tests, and upgrades a copied
   expect(toWrite.map(({ symbol }) => symbol)).toContain(
     `${RAFT}#ConsensusModule.replicate`,
   )
-  expect(typeErrorsIn(ROOT, folder)).toEqual([])
+  expect(runTypeChecker(ROOT, folder)).toEqual([])
 })

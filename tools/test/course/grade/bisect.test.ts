@@ -43,14 +43,14 @@ test('stubs are filled in from the solution without shifting line numbers', () =
   expect(patcher?.written).toEqual([method('majority')])
   expect(patcher?.missing).toContain(method('requestVote'))
   const studentLines = readFileSync(join(folder, 'src/raft.ts'), 'utf8').split('\n')
-  const [patched] = patcher?.with([]) ?? []
-  const lines = (patched?.text ?? '').split('\n')
-  expect(patched?.text).not.toContain("'not yet: ")
+  const [patched] = patcher?.with([]).values() ?? []
+  const lines = (patched ?? '').split('\n')
+  expect(patched).not.toContain("'not yet: ")
   expect(lines).toHaveLength(studentLines.length)
   const editedLine = studentLines.findIndex((line) => line.includes('+ 2 - 1'))
   expect(lines[editedLine]).toBe(studentLines[editedLine])
-  const [replaced] = patcher?.with([method('majority')]) ?? []
-  expect(replaced?.text).not.toContain('+ 2 - 1')
+  const [replaced] = patcher?.with([method('majority')]).values() ?? []
+  expect(replaced).not.toContain('+ 2 - 1')
 })
 
 test('the spoiler-free chapter hides the solution’s code', () => {

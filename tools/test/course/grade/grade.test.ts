@@ -62,7 +62,7 @@ describe.concurrent.each(parts)('the exercise for %s', (part) => {
     const folder = newFolderPath(part)
     makeExercise({ root: ROOT, part, folder, stage: 1, force: false })
     const solvedFiles = SolutionPatcher.of(ROOT, part, folder, plan)?.with([]) ?? []
-    for (const { path, text } of solvedFiles) writeFileSync(path, text)
+    for (const [path, text] of solvedFiles) writeFileSync(path, text)
     const graded = await gradeFolder(part, folder)
     expect(graded.failure).toBeNull()
     expect(graded.percent).toBe(100)
@@ -110,7 +110,7 @@ test(
 test('stress tests are left out of the last stage', SLOW, async () => {
   const part = 'part5'
   const files = ['test/sessions.test.ts']
-  const sources = { part, name: `exercises/${part}`, folder: copySolution(part), files }
+  const sources = { part, folder: copySolution(part), files }
   const runner = new SubmissionRunner()
   onTestFinished(() => runner.close())
   const reply = await runner.send({ kind: 'load', sources })
@@ -122,13 +122,13 @@ test('stress tests are left out of the last stage', SLOW, async () => {
 test('a search reports its progress, and ends with its budget', SLOW, async () => {
   const part = 'part1'
   const files = ['test/rules.test.ts']
-  const sources = { part, name: `exercises/${part}`, folder: copySolution(part), files }
+  const sources = { part, folder: copySolution(part), files }
   const runner = new SubmissionRunner()
   onTestFinished(() => runner.close())
   await runner.send({ kind: 'load', sources })
   let tried = 0
   const reply = await runner.send(
-    { kind: 'explore', seeds: 10_000, maxEvents: 50_000, texts: [] },
+    { kind: 'explore', seeds: 10_000, maxEvents: 50_000, texts: new Map() },
     (schedules) => {
       tried += schedules
     },

@@ -20,7 +20,7 @@ test.each(partsWithExercise(ROOT))(
       if (hasStubs) makeExercise({ ...location, stage: i + 2, force: false })
       const trials = new Trials({ ...location, exercise: part, outDir: folder }, plan)
       const reply = await trials
-        .send<'ran'>({ kind: 'tests', names: tests, seeds: 1, texts: [] })
+        .send<'ran'>({ kind: 'tests', names: tests, seeds: 1, texts: new Map() })
         .finally(() => trials.close())
       const passed = reply.kind === 'ran' ? reply.passed : []
       expect(

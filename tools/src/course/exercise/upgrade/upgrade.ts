@@ -7,7 +7,7 @@ import { type Files, listPartFiles } from '../../../base/parts/files.ts'
 import { isScript } from '../../../base/parts/imports.ts'
 import { readReleasedPart } from '../../../base/parts/released-part.ts'
 import { GIVEN_CODE, readGivenCode } from '../given-code.ts'
-import { helperOwners, parseSymbol, plansUpTo } from '../plan.ts'
+import { helperOwners, methodsUpTo, parseSymbol } from '../plan.ts'
 import { stubbedSources } from '../stubs.ts'
 import { supportFiles } from '../support-files.ts'
 import { type Original, releasedOriginals } from './archive.ts'
@@ -47,9 +47,7 @@ export function exerciseTarget(
       throw error
     }
   }
-  const methods = plansUpTo(root, part).flatMap(({ plan }) =>
-    plan.stages.flatMap(({ write }) => write.map(({ symbol }) => [symbol, symbol])),
-  )
+  const methods = methodsUpTo(root, part).map(({ symbol }) => [symbol, symbol])
   const assigned = [...methods, ...helperOwners(root, part)].map(
     (symbols) => symbols.map((symbol) => parseSymbol(symbol).name) as [string, string],
   )
