@@ -1,7 +1,7 @@
 /** Messages between the page and the worker that runs the user's code. */
 import type { ModelCheckReport, ModelCheckTask } from 'tools/model-check/task'
 import type { Action, ClusterSetup } from '../sim/action.ts'
-import type { ClientRequest as Asked, PlayEvent, Run } from '../sim/simulation.ts'
+import type { ClientRequest, PlayEvent, Run } from '../sim/simulation.ts'
 
 /** A part's source files, keyed by repository path. */
 export type SourceFiles = Readonly<Record<string, string>>
@@ -39,7 +39,7 @@ export interface RunState {
   /** The events since the last reply. */
   readonly events: readonly PlayEvent[]
   readonly inFlight: Run['inFlight']
-  readonly requests: Asked[]
+  readonly requests: ClientRequest[]
   readonly servers: readonly ServerState[]
   readonly members: readonly number[]
   readonly waitingChanges: Run['waitingChanges']

@@ -4,7 +4,7 @@ import { InvariantViolation } from 'tools/simulator/invariants/invariant'
 import { type Action, type ClusterSetup, MAX_TIME_MS } from '../sim/action.ts'
 import type { Part } from '../sim/part.ts'
 import { WorkerLoadError } from '../sim/remote-part.ts'
-import type { ClientRequest as Asked, PlayEvent, Run } from '../sim/simulation.ts'
+import type { ClientRequest, PlayEvent, Run } from '../sim/simulation.ts'
 import type {
   LoadProblem,
   ServerState,
@@ -147,7 +147,7 @@ export class RemoteRun implements Run {
   readonly part: Part
   readonly events: PlayEvent[] = []
   inFlight: Run['inFlight'] = []
-  requests: Asked[] = []
+  requests: ClientRequest[] = []
   violation: InvariantViolation | null = null
   clientId: number | null = null
   heldResponses: number | null = null

@@ -294,7 +294,7 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
           'A retry is a new log entry, and would execute again. So every attempt at a ' +
           'write carries the same client ID and sequence number (`serial`). Servers ' +
           "keep a session for each client, which records its writes' responses, and " +
-          'answer a duplicate with the `cached` one.',
+          'reply to a duplicate with the `cached` one.',
         central: {
           'sessions.ts': 'executeOnce executeEntry',
           'client.ts': 'executeOnce',
@@ -352,7 +352,7 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         chapter: 'ReadIndex',
         sentence:
           'A deposed leader would serve stale data. So a read notes `commitIndex`, or ' +
-          "the no-op's index if that's higher, and waits for a quorum to answer a new " +
+          "the no-op's index if that's higher, and waits for a quorum to acknowledge a new " +
           "`round` of heartbeats. It's served once the noted index is applied.",
         central: { 'reads.ts': 'add begin confirm settle' },
         rest: {
@@ -396,7 +396,7 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
         sentence:
           "Electing a new leader during a lease would make the old one's reads stale. " +
           'So a server ignores candidates while `heardLeaderRecently`. It also sets ' +
-          '`heardLeaderAt` when it starts, in case it answered a leader right before ' +
+          '`heardLeaderAt` when it starts, in case it replied to a leader right before ' +
           'a crash.',
         central: { 'raft.ts': 'requestVote heardLeaderRecently start' },
         rest: { 'raft.ts': 'stickinessMs heardLeaderAt appendEntries withTimeoutsFrom' },
@@ -714,7 +714,7 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
           'A leader that can send but not receive commits nothing, yet its heartbeats ' +
           'prevent an election. So it checks `hasLostQuorum` before each round of ' +
           'heartbeats. It steps down once it has been sending them for an election ' +
-          'timeout with no quorum answering.',
+          'timeout with no reply from a quorum.',
         central: { 'raft.ts': 'hasLostQuorum sendHeartbeats' },
         rest: { 'raft.ts': 'becomeFollower', 'reads.ts': 'unconfirmed' },
       },

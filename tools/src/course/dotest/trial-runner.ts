@@ -21,7 +21,7 @@ export class TrialRunner {
   private readonly timer: NodeJS.Timeout
   private cancellation: Promise<void> | null = null
   private ruleFailures: TestFailure[] | null = null
-  /** The search asks some questions more than once. */
+  /** The search repeats some trials. */
   private readonly results = new Map<string, ReadonlySet<string>>()
   /** Some code runs only with the log on, so a logged test is rerun with one. */
   private readonly log = process.env.RAFT_LOG

@@ -52,7 +52,7 @@ export interface CarriedFile {
   readonly own: readonly string[]
   /** Carried over and marked, because the later part needs more from them. */
   readonly changed: readonly string[]
-  /** Those of `changed` that the new exercise asks for again. */
+  /** Those of `changed` that the new exercise assigns again. */
   readonly begun: readonly string[]
   /** Not carried over: they are unfinished, or the later part has no use for them. */
   readonly dropped: readonly string[]

@@ -80,7 +80,7 @@ export function withStartingPoint(
 
 /**
  * The student's declaration, with what the later part needs from it. That is the stub's
- * text if the exercise asks for it again, and otherwise the change that we made to ours.
+ * text if the exercise assigns it again, and otherwise the change that we made to ours.
  *
  * @param reasons why we made that change.
  */

@@ -2,7 +2,7 @@ import { plansUpTo } from './plan.ts'
 
 /**
  * Sorts failed tests so that the likeliest cause comes first. Later rules build on earlier
- * ones, so that is the order of the exercises, after the stages that ask for a suspect.
+ * ones, so that is the order of the exercises, after the stages that assign a suspect.
  *
  * @param suspects methods, named as in a plan.
  */

@@ -62,7 +62,7 @@ export async function blameStop(
   // A loop's own location is known, but RPCs are often sent on another method's behalf.
   if (test === null || (runaway && runaway.kind !== 'RPCs')) return NO_BLAME
   const trial = testTrial(trials, test, seeds)
-  // Every trial that doesn't finish is slow, so first ask a test that fails at once.
+  // Every trial that doesn't finish is slow, so first try a test that fails at once.
   const quickBlame = await withRuleTests(
     trials,
     fromSolution,

@@ -239,7 +239,7 @@ class GradingRun {
     return due.map(({ test }) => test)
   }
 
-  /** The stage that asks for a method; -1 if none does. */
+  /** The stage that assigns a method; -1 if none does. */
   private stageIndexOf(method: string | undefined): number {
     return this.plan.stages.findIndex(({ write }) =>
       write.some((w) => w.symbol === method),

@@ -70,7 +70,7 @@ function hintForMethod(
 ): BugHint {
   const { root, part, exercise, folder } = location
   const symptomSummary = symptomText(root, symptom)
-  const candidates = exercisesAskingFor(root, part, method, symptom.name)
+  const candidates = exercisesAssigning(root, part, method, symptom.name)
   const matchesSymptom = ({ when }: KnownBug) =>
     new RegExp(when, 's').test(symptomSummary)
   // These have tests of their own, so the test's name counts even after a crash.
@@ -163,10 +163,10 @@ function symptomText(root: string, { name, error }: Symptom): string {
 }
 
 /**
- * The exercises that ask for the method: this part's first, then earlier ones. Each names
+ * The exercises that assign the method: this part's first, then earlier ones. Each names
  * the section on the failed test's topic, or else the one on the method.
  */
-function exercisesAskingFor(
+function exercisesAssigning(
   root: string,
   part: string,
   method: string,

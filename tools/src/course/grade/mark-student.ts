@@ -78,9 +78,9 @@ export function withUntouched<T>(
     const files = filesInSrc(folder)
       .filter((file) => !file.startsWith('src/operation/'))
       .map((file) => basename(file))
-    const askedFor = [...new Set(stubFiles)]
+    const assignedFiles = [...new Set(stubFiles)]
     const target = exerciseTarget(ROOT, part, folder)
-    return use({ part, folder, files, askedFor, results: run, target })
+    return use({ part, folder, files, assignedFiles, results: run, target })
   })
 }
 
@@ -105,15 +105,15 @@ export function markStudent(
       if (!(error instanceof UsageError) && !isSystemError(error)) throw error
       return untested([error.message])
     }
-    const { askedFor } = untouched
+    const { assignedFiles } = untouched
     const stubbed = fillIn(folder, untouched.folder).filter((file) =>
-      askedFor.includes(file),
+      assignedFiles.includes(file),
     )
     // The tests would run only our stubs.
-    if (stubbed.length === askedFor.length) {
+    if (stubbed.length === assignedFiles.length) {
       const { doubts, doubtsIfLow, path } = submission
       return untested(
-        [`found no ${askedFor.join(' or ')}`, ...doubts, ...doubtsIfLow],
+        [`found no ${assignedFiles.join(' or ')}`, ...doubts, ...doubtsIfLow],
         path,
       )
     }

@@ -96,7 +96,7 @@ function hideSolutionQuotes(text: string, solution: string): string {
   )
 }
 
-/** The bodies of all methods that a part's exercise asks for. */
+/** The bodies of all methods that a part's exercise assigns. */
 function readSolution(root: string, part: string): string {
   const symbols = solutionSymbols(root, part).map(parseSymbol)
   const bodies = [...new Set(symbols.map(({ file }) => file))].flatMap((file) => {

@@ -12,7 +12,7 @@ export interface Assignment {
   /** The base names of the files in the exercise's `src` that its tests run. */
   readonly files: readonly string[]
   /** Those of them that have stubs. */
-  readonly askedFor: readonly string[]
+  readonly assignedFiles: readonly string[]
 }
 
 /** Its paths are relative to the class's directory. */
@@ -57,7 +57,7 @@ export function findSubmission(
   const unpack = archives.map((archive) => `${archive} needs to be unpacked`)
   const work = copies.filter(({ isOursOrBackup }) => !isOursOrBackup)
   const [copy, rival] = likeliest(work.length > 0 ? work : copies, assignment.part)
-  const wanted = assignment.askedFor.map((file) => `src/${file}`).join(' or ')
+  const wanted = assignment.assignedFiles.map((file) => `src/${file}`).join(' or ')
   if (!copy)
     throw new UsageError(
       unpack.join('; ') || `found no ${wanted} for ${assignment.part}`,
@@ -155,8 +155,8 @@ function belowStudent(folder: string): string[] {
 }
 
 /** The files that identify a copy. Every part has a raft.ts. */
-function keyFiles({ versions }: Copy, { askedFor }: Assignment): string[] {
-  return [...new Set(['raft.ts', ...askedFor])].filter((file) => versions.has(file))
+function keyFiles({ versions }: Copy, { assignedFiles }: Assignment): string[] {
+  return [...new Set(['raft.ts', ...assignedFiles])].filter((file) => versions.has(file))
 }
 
 /** Takes `raft (1).ts` or `Ann_Raft.ts` for raft.ts, unless it's a module of its own. */

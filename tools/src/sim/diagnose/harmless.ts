@@ -27,7 +27,7 @@ const TESTED_NAMES = ['digest', 'isArriving', 'isSending', 'submit']
 const LOGGER = /^[#_]?(console|logger)$/
 const LOG_FUNCTION = /^#?(trace(State|Entries)?|noteChange|d?log|debug)$/
 
-/** Parses files on demand, since most code has no escape to ask about. */
+/** Parses files on demand, since most code has no escape to check. */
 export function parseSources(
   folder: string,
   simulated: readonly string[],

@@ -1,6 +1,6 @@
 /**
  * A learner may add fields to a reply or an entry, and rely on them. A rule test scripts
- * its messages with only our fields, so in an exercise we get the others by asking a
+ * its messages with only our fields, so in an exercise we get the others by probing a
  * spare server that runs the learner's code.
  */
 import { Console } from 'node:console'
@@ -109,7 +109,7 @@ export class AddedFields {
   private withEntryFields(args: Request): Request {
     const { prevLogIndex = 0, prevLogTerm = 0, entries = [] } = args
     if (entries.length === 0) return args
-    const added = this.ask('entries', 0, lastIndexOf(args), (leader) => {
+    const added = this.probe('entries', 0, lastIndexOf(args), (leader) => {
       const earlier = Array(prevLogIndex).fill({ term: prevLogTerm })
       leader.role = 'Leader'
       for (const { term } of [...earlier, ...entries]) {
@@ -122,11 +122,11 @@ export class AddedFields {
     return { ...args, entries: entries.map((entry, i) => ({ ...added[i], ...entry })) }
   }
 
-  /** Puts a follower in a state that leads to the scripted reply, and asks it. */
+  /** Puts a follower in a state that leads to the scripted reply, and sends it the request. */
   private fieldsOfReply(call: Call, reply: Reply): object | undefined {
     const { id, method, args } = call
     const kind = `${method} ${reply.success}`
-    const [added] = this.ask(kind, id, args.prevLogIndex ?? 0, (follower) => {
+    const [added] = this.probe(kind, id, args.prevLogIndex ?? 0, (follower) => {
       const entries = termsBehind(call, reply).map((term) => ({ command: '', term }))
       const fromStart = { prevLogIndex: 0, prevLogTerm: 0, entries, leaderCommit: 0 }
       follower.start()
@@ -142,7 +142,7 @@ export class AddedFields {
   }
 
   /** @returns the added fields of each reply or entry; an empty list if none has any. */
-  private ask(
+  private probe(
     kind: string,
     id: number,
     logLength: number,

@@ -136,7 +136,7 @@ for (const [part, expression] of [
   ['part2', 'this.nextIndexOf(peer.id) - 1 + args.entries.length'],
   ['part2', 'this.nextIndexOf(peer.id) - 1'],
   ['part3', 'this.nextIndexOf(peer.id) - 1'],
-  // Part 4 neither asks for this method nor grades its rule tests.
+  // Part 4 neither assigns this method nor grades its rule tests.
   ['part4', 'this.nextIndexOf(peer.id) - 1 + args.entries.length'],
 ] as const)
   test(`in ${part}, matchIndex = ${expression} is explained`, {

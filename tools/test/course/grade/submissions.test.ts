@@ -17,7 +17,7 @@ import { newFolderPath } from '../exercise/copy.ts'
 const ASSIGNMENT = {
   part: 'part6',
   files: ['raft.ts', 'snapshots.ts', 'storage.ts', 'storage-memory.ts'],
-  askedFor: ['snapshots.ts', 'raft.ts'],
+  assignedFiles: ['snapshots.ts', 'raft.ts'],
 }
 
 /** @param files separated by bars, each as `path` or `path=text`. */

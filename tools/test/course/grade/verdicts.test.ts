@@ -196,11 +196,11 @@ test('a partial submission that reads the clock is explored, and needs a look', 
   const requests: RunnerRequest[] = []
   const startRunner = () => runnerFor({ explorer: 'fails' }, requests)
   const target = exerciseTarget(ROOT, 'part1', folder)
-  const markWith = (askedFor: string[]) =>
+  const markWith = (assignedFiles: string[]) =>
     markStudent(
       dir,
       { name: 'a', uploads: null },
-      { part: 'part1', folder, files, askedFor, results: untouched, target },
+      { part: 'part1', folder, files, assignedFiles, results: untouched, target },
       { part: 'part1', seeds: 7, scenarioSeeds: 3, startRunner },
     )
   // None of the student's work would be tested.

@@ -33,7 +33,7 @@ export interface Versions<T> {
 
 export interface SourceRules {
   readonly file: string
-  /** The methods that this exercise or an earlier one asks for, also by their helpers. */
+  /** The methods that this exercise or an earlier one assigns, also by their helpers. */
   readonly assigned: ReadonlyMap<string, string>
   /** The declarations that differ from `oldSolved` through no edit of the learner's. */
   readonly recorded: ReadonlySet<string>
