@@ -136,7 +136,10 @@ function isStub(folder: string, symbol: string): boolean {
   return body === undefined || !isWritten(body)
 }
 
-/** @throws UsageError unless `from` is an exercise for this part or an earlier one, and parses. */
+/**
+ * @throws UsageError unless `from` is an exercise for this part or an earlier one, or if
+ * it has a syntax error.
+ */
 function earlierExercise({ root, part, from = '' }: ExerciseOptions): string {
   const parts = listParts(root)
   const allowedParts = parts.slice(0, parts.indexOf(part) + 1)

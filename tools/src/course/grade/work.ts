@@ -6,10 +6,12 @@ import type { VitestPluginContext } from 'vitest/node'
 import { idleDetector } from '../../base/cli/idle.ts'
 import { muteConsole } from '../../base/cli/mute-console.ts'
 import { slashed } from '../../base/cli/platform.ts'
+import { readText } from '../../base/cli/read-text.ts'
 import { ROOT } from '../../base/cli/root.ts'
 import { workerCount } from '../../base/cli/workers.ts'
 import { compileSources } from '../../base/parts/compile.ts'
 import { sourceInCopy } from '../../base/parts/copy.ts'
+import { filesInSrc } from '../../base/parts/imports.ts'
 import { cpuMsSince } from '../../sim/diagnose/cpu-time.ts'
 import { instrument } from '../../sim/diagnose/instrument.ts'
 import { clearRunaway, readRunaway } from '../../sim/diagnose/runaway.ts'
@@ -25,7 +27,6 @@ import { isOutOfMemory } from '../dotest/failure.ts'
 import { guardPlugin } from '../dotest/guard-plugin.ts'
 import { LoadError, PartTests, standaloneConfig } from '../dotest/tests.ts'
 import type { SourceOverrides } from '../exercise/solution-patcher.ts'
-import { readSourceFiles } from '../exercise/sources.ts'
 import { findEarlyViolation } from './early-violation.ts'
 import {
   EXIT_CPU_LIMIT,
@@ -128,7 +129,7 @@ async function load({
   const overrides = new Map<string, string>()
   const plugins = [
     redirectSourcesPlugin(part, folder),
-    guardPlugin(folder, '', overrides, (file) => /^src\/.+\.ts$/.test(file)),
+    guardPlugin(folder, '', overrides, needsGuards),
   ]
   partTests = await PartTests.openWithConfig(config, plugins, null, overrides)
   // Vitest's listener exits, but a replay reports the student's rejection as a violation.
@@ -143,6 +144,11 @@ async function load({
     if (!(error instanceof LoadError)) throw error
     return { kind: 'unloadable', errors: error.errors }
   }
+}
+
+/** Unlike in dotest.sh, this includes `src/operation`. */
+function needsGuards(file: string): boolean {
+  return /^src\/.+\.ts$/.test(file)
 }
 
 /** Makes the part's tests import the student's files instead of the part's `src`. */
@@ -195,10 +201,12 @@ function compile(
   { part, folder }: Submission,
   overrides: SourceOverrides,
 ): Promise<string> {
-  const replacements = readSourceFiles(folder).map(({ file, text }) => {
-    const path = join(folder, file)
-    return { path, text: instrument(overrides.get(path) ?? text, file) }
-  })
+  const replacements = filesInSrc(folder)
+    .filter(needsGuards)
+    .map((file) => {
+      const path = join(folder, file)
+      return { path, text: instrument(overrides.get(path) ?? readText(path), file) }
+    })
   return compileSources(part, folder, replacements)
 }
 
