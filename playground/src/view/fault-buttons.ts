@@ -1,7 +1,7 @@
+import { capitalize } from 'tools/testlog/text'
 import { button } from 'tools/timeline/page/dom'
 import type { UntimedAction } from '../sim/action.ts'
 import type { Run } from '../sim/simulation.ts'
-import { capitalize } from './format.ts'
 import { healingActions } from './shortcuts.ts'
 import { setText } from './svg.ts'
 

@@ -1,5 +1,6 @@
 import { describeCommand } from 'tools/testlog/command'
 import { informativeArgs } from 'tools/testlog/rpc'
+import { clip } from 'tools/testlog/text'
 import { button, h } from 'tools/timeline/page/dom'
 import type { UntimedAction } from '../sim/action.ts'
 import type { Run } from '../sim/simulation.ts'
@@ -96,7 +97,7 @@ function formatField(name: string, value: unknown): string {
     name === 'entries' && Array.isArray(value)
       ? `[${value.map(formatEntry).join(', ')}]`
       : (JSON.stringify(value) ?? 'undefined')
-  return text.length > MAX_VALUE_LENGTH ? `${text.slice(0, MAX_VALUE_LENGTH)}…` : text
+  return clip(text, MAX_VALUE_LENGTH)
 }
 
 function formatEntry(entry: { term?: number; command?: unknown } | null): string {

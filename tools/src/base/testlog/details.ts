@@ -1,4 +1,5 @@
 /** The fields that follow an event's message in the terminal. */
+
 import {
   describeCommand,
   describeOperation,
@@ -17,6 +18,7 @@ import {
 } from './event.ts'
 import { informativeArgs, rpcFamily } from './rpc.ts'
 import { describeStep, stepOf } from './step.ts'
+import { clip } from './text.ts'
 
 const MAX_VALUE_LENGTH = 40
 const MAX_ENTRIES = 3
@@ -227,6 +229,5 @@ function isEntry(value: unknown): value is Pick<LoggedEntry, 'term' | 'command'>
 }
 
 function shorten(text: string): string {
-  if (text.length <= MAX_VALUE_LENGTH) return text
-  return `${text.slice(0, MAX_VALUE_LENGTH - 1)}…`
+  return clip(text, MAX_VALUE_LENGTH, MAX_VALUE_LENGTH - 1)
 }

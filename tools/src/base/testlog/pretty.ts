@@ -4,6 +4,7 @@ import { allDetails, newDetails } from './details.ts'
 import { isKnownEvent, type Role, type State, type TestLogLine } from './event.ts'
 import { type AnsweredRequest, describeAnswered } from './requests.ts'
 import { instanceLabel, stepMark, stepOf } from './step.ts'
+import { clip } from './text.ts'
 
 export interface PrettyOptions {
   /** Times are shown relative to this, in ms. */
@@ -54,7 +55,7 @@ export function prettyLine(line: TestLogLine, options: PrettyOptions = {}): stri
       : [(line.term === undefined ? '' : `t${line.term}`).padEnd(TERM_WIDTH)]),
   ].join(' ')
   const shorten = (text: string, max: number) =>
-    isStep && before && text.length > max ? `${text.slice(0, max - 1)}…` : text
+    isStep && before ? clip(text, max, max - 1) : text
   const role = colorize(line.role ? ROLE_STYLES[line.role] : [], roleAndTerm)
   const kind = isKnownEvent(line.event) ? '' : `[${line.event}]`
   const suffix = line.event === 'append' && change ? `: ${change}` : ''

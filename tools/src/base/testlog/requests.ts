@@ -1,7 +1,9 @@
 /** Tells which request a reply answers, since a reply's own fields don't say. */
+
 import { describeOperation, operationIn } from './command.ts'
 import type { Rpc, TestLogLine } from './event.ts'
 import { rpcFamily } from './rpc.ts'
+import { clip } from './text.ts'
 
 /** Bounds the memory for a long log. A reply to a much older request gets no text. */
 const MAX_REQUESTS = 10_000
@@ -88,11 +90,11 @@ function contentsOf({ method, args }: Rpc): AnsweredRequest | null {
   const operation = operationIn(args)
   if (operation) {
     const { op, key, prefix } = operation
-    return named(describeOperation({ op, key, prefix }))
+    return { name: clip(describeOperation({ op, key, prefix }), MAX_NAME_LENGTH) }
   }
   const { term, offset, path } = args
   if (typeof path === 'string' && typeof args.method === 'string')
-    return named(`${args.method} ${path}`)
+    return { name: clip(`${args.method} ${path}`, MAX_NAME_LENGTH) }
   if (typeof offset === 'number') return { name: `offset ${offset}` }
   const family = rpcFamily(method)
   if (family === 'append') return appendContents(args)
@@ -114,9 +116,4 @@ function appendContents(args: Rpc['args']): AnsweredRequest | null {
   const [first, last] = [prevLogIndex + 1, prevLogIndex + count]
   const range = count > 1 ? `entries ${first}–${last}` : `entry ${first}`
   return { name: count === 0 ? 'heartbeat' : range, prevLogIndex, prevLogTerm }
-}
-
-function named(text: string): AnsweredRequest {
-  const isLong = text.length > MAX_NAME_LENGTH
-  return { name: isLong ? `${text.slice(0, MAX_NAME_LENGTH)}…` : text }
 }

@@ -1,4 +1,5 @@
 import { pluralize } from '../../base/testlog/plural.ts'
+import { formatRange } from '../../base/testlog/text.ts'
 import type { Campaign, RatedEvent } from './routine.ts'
 
 /** What is left of 120 columns after the indent. */
@@ -84,7 +85,9 @@ export class Fold {
       clauses.push(`${pluralize(this.acceptedCount, 'command')} accepted`)
     if (replicated) {
       const noun = replicated[0] === replicated[1] ? 'entry' : 'entries'
-      clauses.push(`${noun} ${range(...replicated)} replicated to ${list(followers)}`)
+      clauses.push(
+        `${noun} ${formatRange(...replicated)} replicated to ${list(followers)}`,
+      )
     }
     if (committed > 0)
       clauses.push(
@@ -105,16 +108,12 @@ export class Fold {
     if (terms.length === 0) return [text]
     const from = terms.reduce((a, b) => Math.min(a, b))
     const to = terms.reduce((a, b) => Math.max(a, b))
-    return [`${text} in ${from === to ? 'term' : 'terms'} ${range(from, to)}`]
+    return [`${text} in ${from === to ? 'term' : 'terms'} ${formatRange(from, to)}`]
   }
 }
 
 function increment(counts: Map<string, number>, key: string): void {
   counts.set(key, (counts.get(key) ?? 0) + 1)
-}
-
-function range(from: number, to: number): string {
-  return from === to ? `${from}` : `${from}–${to}`
 }
 
 function list(ids: ReadonlySet<number>): string {

@@ -3,6 +3,7 @@
 import { pathToFileURL } from 'node:url'
 import { colorize, fitToTerminal } from '../../base/cli/print.ts'
 import { defineInvariant } from '../../base/testlog/invariants.ts'
+import { pluralize } from '../../base/testlog/plural.ts'
 import type {
   Analysis,
   LeaderIdentity,
@@ -109,7 +110,7 @@ export function formatText(
 /** What the pages leave out, and what the checks couldn't see. */
 export function formatGaps({ pages, unread }: WrittenTimelines): string[] {
   const leftOut = pages.reduce((sum, page) => sum + page.leftOut, 0)
-  const lines = `${leftOut.toLocaleString('en-US')} unrecognized line${leftOut === 1 ? '' : 's'}`
+  const lines = pluralize(leftOut, 'unrecognized line')
   const moreFiles = unread.length - MAX_UNREAD_FILES
   return [
     ...(leftOut > 0

@@ -1,3 +1,6 @@
+import { pluralize } from '../../../base/testlog/plural.ts'
+import { clip } from '../../../base/testlog/text.ts'
+
 /** Replaces control characters with their visible Unicode symbols, such as ␀. */
 export function escapeControlChars(text: string): string {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: matching them is the point
@@ -18,16 +21,5 @@ function controlPicture(character: string): string {
 /** Truncates a string, and says how many characters were dropped. */
 export function shorten(text: string, length: number): string {
   if (text.length <= length) return text
-  const count = text.length - length
-  const unit = count === 1 ? 'character' : 'characters'
-  return `${text.slice(0, length)}… (${count.toLocaleString('en')} more ${unit})`
-}
-
-/** Stringifies a logged value. `String` alone would fail on a field named toString. */
-export function stringifyValue(value: unknown): string {
-  return typeof value === 'object' ? JSON.stringify(value) : String(value)
-}
-
-export function capitalize(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1)
+  return `${clip(text, length)} (${pluralize(text.length - length, 'more character')})`
 }

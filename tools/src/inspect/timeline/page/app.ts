@@ -1,3 +1,4 @@
+import { pluralize } from '../../../base/testlog/plural.ts'
 import { renderBanner } from './banner.ts'
 import { sheetHandle } from './bottom-sheet.ts'
 import { findCause, nextInChain } from './causes.ts'
@@ -13,7 +14,7 @@ import {
 import { Fold } from './fold.ts'
 import { helpDialog, renderLegend } from './help.ts'
 import { type KeyCommand, listenToKeys } from './keys.ts'
-import { countWithNoun, formatCount } from './labels.ts'
+import { formatCount } from './labels.ts'
 import { RowLayout, type RowSpacing } from './layout.ts'
 import { renderLogs } from './log-panel.ts'
 import { findConflict } from './narrative/conflict.ts'
@@ -494,7 +495,7 @@ export class App {
     const lines = await Promise.all(rows.map((row) => this.rawLines.line(row)))
     try {
       await navigator.clipboard.writeText(`${lines.join('\n')}\n`)
-      this.showToast(`${countWithNoun(lines.length, 'raw line')} copied.`)
+      this.showToast(`${pluralize(lines.length, 'raw line')} copied.`)
     } catch {
       this.showToast(
         'The browser blocked clipboard access. Copy the raw line from the details.',

@@ -1,3 +1,4 @@
+import { pluralize } from '../../../base/testlog/plural.ts'
 import type { Analysis } from '../../logs/shared/analysis.ts'
 import type { RunFailure } from '../../logs/shared/run.ts'
 import { escapeControlChars } from '../../logs/shared/text.ts'
@@ -5,7 +6,7 @@ import { isAllExpected, verdict } from '../../logs/shared/verdict.ts'
 import type { TimelineHeader } from '../page-format.ts'
 import { button, h } from './dom.ts'
 import { definitionLine, findingsList, violationBox, warningBox } from './findings.ts'
-import { countWithNoun, durationText } from './labels.ts'
+import { durationText } from './labels.ts'
 import type { Timeline } from './timeline.ts'
 
 /** An `expect.soft` in a loop can fail any number of times. */
@@ -63,7 +64,7 @@ function termCounts({ header, marks, term, isPartial }: Timeline): string[] {
   if (isPartial || header.status === 'log') {
     // Such a log can start in any term.
     const { size } = new Set(header.analysis?.terms.map((summary) => summary.term))
-    return size > 0 ? [countWithNoun(size, 'term')] : []
+    return size > 0 ? [pluralize(size, 'term')] : []
   }
   let highest = 0
   for (const value of term) highest = Math.max(highest, value)
@@ -72,8 +73,8 @@ function termCounts({ header, marks, term, isPartial }: Timeline): string[] {
   let first = highest
   for (const value of term) first = Math.min(first, value || first)
   return [
-    countWithNoun(highest - first + 1, 'term'),
-    countWithNoun(marks.leader.length, 'election won', 'elections won'),
+    pluralize(highest - first + 1, 'term'),
+    pluralize(marks.leader.length, 'election won', 'elections won'),
   ]
 }
 
@@ -90,11 +91,11 @@ function runFacts(timeline: Timeline): string[] {
     ...(seed === null || isScripted ? [] : [`seed ${seed}`]),
     ...(clock.isWallClock ? [timeSpan(timeline)] : []),
     ...(durationMs === null ? [] : [durationText(durationMs)]),
-    countWithNoun(header.rows, 'event'),
+    pluralize(header.rows, 'event'),
     ...termCounts(timeline),
     ...(header.source === 'go' ? ['read from go test -v'] : []),
-    ...(skipped > 0 ? [`${countWithNoun(skipped, 'non-event line')} skipped`] : []),
-    ...(leftOut ? [`${countWithNoun(leftOut, 'unrecognized line')} left out`] : []),
+    ...(skipped > 0 ? [`${pluralize(skipped, 'non-event line')} skipped`] : []),
+    ...(leftOut ? [`${pluralize(leftOut, 'unrecognized line')} left out`] : []),
   ]
 }
 
@@ -160,7 +161,7 @@ function failureBox(
       ? h(
           'p',
           { class: 'also' },
-          `… and ${countWithNoun(others.length - MAX_OTHER_FAILURES, 'more failure')}`,
+          `… and ${pluralize(others.length - MAX_OTHER_FAILURES, 'more failure')}`,
         )
       : null,
   )

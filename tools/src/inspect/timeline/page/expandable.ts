@@ -1,7 +1,8 @@
 /** Displays values of any size, collapsing long ones behind a summary. */
+import { pluralize } from '../../../base/testlog/plural.ts'
 import { escapeControlChars } from '../../logs/shared/text.ts'
 import { button, h } from './dom.ts'
-import { countWithNoun, formatCount } from './labels.ts'
+import { formatCount } from './labels.ts'
 
 /** Short enough to read at a glance. */
 const MAX_INLINE_LENGTH = 120
@@ -21,8 +22,8 @@ export function expandableValue(value: unknown): (Node | string)[] {
   const items = Object.entries(value as object)
   const isList = Array.isArray(value)
   const size = isList
-    ? countWithNoun(items.length, 'item')
-    : countWithNoun(items.length, 'field')
+    ? pluralize(items.length, 'item')
+    : pluralize(items.length, 'field')
   const preview = escapeControlChars(JSON.stringify(value).slice(0, MAX_INLINE_LENGTH))
   const details = h('details', { class: 'unfolding' })
   details.append(h('summary', {}, size, h('small', {}, ` ${preview}…`)))

@@ -1,11 +1,13 @@
 /** The results of the invariant checks: violations, warnings and coverage. */
+
 import { isCodeFailure } from '../../../base/testlog/invariants.ts'
+import { pluralize } from '../../../base/testlog/plural.ts'
 import type { Analysis, Evidence, Violation } from '../../logs/shared/analysis.ts'
 import { escapeControlChars, shorten } from '../../logs/shared/text.ts'
 import { interruption } from '../../logs/shared/verdict.ts'
 import type { TimelineHeader } from '../page-format.ts'
 import { button, h, listen } from './dom.ts'
-import { authorName, countWithNoun, formatCount, rowText } from './labels.ts'
+import { authorName, formatCount, rowText } from './labels.ts'
 import type { Timeline } from './timeline.ts'
 
 const MAX_LINE_LENGTH = 600
@@ -51,7 +53,7 @@ export function findingsList(
 ): HTMLElement | null {
   if (findings.length === 0) return null
   const invariants = [...new Set(findings.map(({ invariant }) => invariant))].join(', ')
-  const title = `${countWithNoun(findings.length, noun)}: ${escapeControlChars(invariants)}`
+  const title = `${pluralize(findings.length, noun)}: ${escapeControlChars(invariants)}`
   const element = h('details', {}, h('summary', {}, title))
   return listen(element, {
     ontoggle: () => {

@@ -1,8 +1,6 @@
 /** Formats counts, times and durations. */
 import { groupThousands } from '../../../base/testlog/plural.ts'
 
-export { pluralize as countWithNoun } from '../../../base/testlog/plural.ts'
-
 /** Formats a time in ms, with enough precision to tell events apart. */
 export function timeText(ms: number): string {
   return groupThousands((Math.round(ms * 10) / 10).toFixed(1))

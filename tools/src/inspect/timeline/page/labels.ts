@@ -1,16 +1,13 @@
 import { isKnownEvent, type KnownEvent } from '../../../base/testlog/event.ts'
 import { describeViolation } from '../../../base/testlog/invariants.ts'
+import { capitalize, stringifyValue } from '../../../base/testlog/text.ts'
 import { ROLES } from '../../logs/shared/run.ts'
-import {
-  capitalize,
-  escapeControlChars,
-  stringifyValue,
-} from '../../logs/shared/text.ts'
+import { escapeControlChars } from '../../logs/shared/text.ts'
 import { type Lane, UNRECOGNIZED } from '../page-format.ts'
 import type { TextColumn } from './string-table.ts'
 import { EVENT, NONE, type Timeline } from './timeline.ts'
 
-export { countWithNoun, durationText, formatCount, timeText } from './format-numbers.ts'
+export { durationText, formatCount, timeText } from './format-numbers.ts'
 
 /** Letters identify roles for people who can't tell the colors apart. */
 const ROLE_LETTERS = ['·', 'F', 'C', 'L', '†'] as const

@@ -1,9 +1,9 @@
+import { pluralize } from '../../../base/testlog/plural.ts'
 import { escapeControlChars } from '../../logs/shared/text.ts'
 import { type DetailActions, renderDetails } from './details.ts'
 import { button, h } from './dom.ts'
 import { renderExplanation } from './explanation-panel.ts'
 import { coverage } from './findings.ts'
-import { countWithNoun } from './labels.ts'
 import { findConflict } from './narrative/conflict.ts'
 import { SourcePanel } from './source-panel.ts'
 import { renderStatePanel } from './state-panel.ts'
@@ -123,7 +123,7 @@ export class SidePanel {
     const story = storyOf(timeline)
     this.storyList =
       story.length > 0 ? new StoryList(timeline, story, this.actions.selectTerm) : null
-    const elected = countWithNoun(electedCount, 'election won', 'elections won')
+    const elected = pluralize(electedCount, 'election won', 'elections won')
     const hasSubtitle = terms.length > 0 && !this.storyList
     this.toggle.replaceChildren(
       h('b', {}, 'Summary'),

@@ -1,3 +1,4 @@
+import { formatRange } from '../../../base/testlog/text.ts'
 import { escapeControlChars, shorten } from '../../logs/shared/text.ts'
 import { button, h, listen } from './dom.ts'
 import { KEY_STEPS } from './keys.ts'
@@ -93,7 +94,7 @@ export function momentLink(
   const [from, to] = [row, lastRow].map((at) =>
     clock.isWallClock ? clock.label(at) : formatCount(Math.round(times[at] ?? 0)),
   )
-  const when = `${from}${to === from ? '' : `–${to}`}${clock.isWallClock ? '' : ' ms'}`
+  const when = `${formatRange(from, to)}${clock.isWallClock ? '' : ' ms'}`
   const link = h(
     'button',
     { type: 'button', class: `moment moment-${kind}` },

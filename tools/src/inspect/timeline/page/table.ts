@@ -1,10 +1,11 @@
+import { pluralize } from '../../../base/testlog/plural.ts'
 import { RPC_COLOR_COUNT } from '../../../base/testlog/rpc.ts'
 import { messageArrows } from './arrows.ts'
 import { type CellOptions, headCells, rowCells } from './cells.ts'
 import { h, listen } from './dom.ts'
 import { type ArrowLine, type ArrowPalette, drawArrows } from './draw-arrows.ts'
 import { type FoldedLosses, NO_LOSSES } from './fold-losses.ts'
-import { countWithNoun, durationText, formatCount, isFailureRow } from './labels.ts'
+import { durationText, formatCount, isFailureRow } from './labels.ts'
 import type { RowLayout } from './layout.ts'
 import { citedRows } from './narrative/conflict.ts'
 import { copyForPrint, fitToPaper } from './print.ts'
@@ -422,9 +423,7 @@ export class EventTable {
     const { clock, isPartial } = this.timeline
     const idleText = `${time} ${isPartial ? 'later' : 'idle'}`
     const text =
-      hiddenCount > 0
-        ? `${time}, ${countWithNoun(hiddenCount, 'event')} hidden`
-        : idleText
+      hiddenCount > 0 ? `${time}, ${pluralize(hiddenCount, 'event')} hidden` : idleText
     const date = clock.date(rows[position] ?? 0)
     return date === clock.date(rows[position - 1] ?? 0) ? text : `${text} · ${date}`
   }

@@ -1,4 +1,5 @@
-import { capitalize } from '../../logs/shared/text.ts'
+import { pluralize } from '../../../base/testlog/plural.ts'
+import { capitalize } from '../../../base/testlog/text.ts'
 import { FLAG, UNRECOGNIZED } from '../page-format.ts'
 import { button, h, listen } from './dom.ts'
 import { committedCount, faultStarts } from './facts/totals.ts'
@@ -9,13 +10,7 @@ import {
   type HideReason,
   NO_FILTERS,
 } from './filter.ts'
-import {
-  countWithNoun,
-  eventKindLabel,
-  formatCount,
-  memberName,
-  serverLabel,
-} from './labels.ts'
+import { eventKindLabel, formatCount, memberName, serverLabel } from './labels.ts'
 import type { RowSpacing } from './layout.ts'
 import type { MarkKind, Timeline } from './timeline.ts'
 import type { ViewMode } from './view-mode.ts'
@@ -311,12 +306,12 @@ function dropdown(title: string, ...choices: HTMLElement[]): HTMLElement {
 
 function jumpLabel(timeline: Timeline, kind: MarkKind): string {
   const { length } = timeline.marks[kind]
-  if (kind === 'leader') return countWithNoun(length, 'election won', 'elections won')
-  if (kind === 'fault') return countWithNoun(faultStarts(timeline).size, 'fault')
+  if (kind === 'leader') return pluralize(length, 'election won', 'elections won')
+  if (kind === 'fault') return pluralize(faultStarts(timeline).size, 'fault')
   if (kind !== 'commit') return 'failure'
   // Such a log doesn't show what was committed before it began.
   if (timeline.isPartial || timeline.header.status === 'log') return 'commits'
-  return `${countWithNoun(committedCount(timeline), 'entry', 'entries')} committed`
+  return `${pluralize(committedCount(timeline), 'entry', 'entries')} committed`
 }
 
 function mayHaveHeartbeats({ isPartial, flags }: Timeline): boolean {

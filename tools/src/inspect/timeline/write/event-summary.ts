@@ -12,9 +12,9 @@ import { describeOutcome, describeSkip } from '../../../base/testlog/details.ts'
 import { eventSpecificFields, isKnownEvent } from '../../../base/testlog/event.ts'
 import { informativeArgs, isHeartbeat } from '../../../base/testlog/rpc.ts'
 import { describeStep, stepOf } from '../../../base/testlog/step.ts'
+import { clip, stringifyValue } from '../../../base/testlog/text.ts'
 import { withoutName } from '../../logs/analyze/verdict.ts'
 import type { LoggedEntry, Rpc, RunEvent, State } from '../../logs/shared/event.ts'
-import { stringifyValue } from '../../logs/shared/text.ts'
 import { UNRECOGNIZED } from '../page-format.ts'
 import { operationPhrases, type Phrases, resultText } from './operation-summary.ts'
 
@@ -86,7 +86,7 @@ function joinPhrases([known, rest]: Phrases): string {
  */
 function summarizeRpc(rpc: Omit<Rpc, 'id'>, changeAt?: MembershipChangeLookup): string {
   const operation = operationIn(rpc.args)
-  if (operation) return clip(describeOperation(operation))
+  if (operation) return clip(describeOperation(operation), MAX_COMMAND_LENGTH)
   if (typeof rpc.args.outcome === 'string') {
     const result = resultText(rpc.args.result)
     return result ? `${rpc.args.outcome}: ${result}` : describeOutcome(rpc.args)
@@ -192,13 +192,14 @@ function summarizeSnapshot(args: object): string[] | null {
 
 function formatFields(fields: object): string[] {
   return Object.entries(fields).map(
-    ([name, value]) => `${name} ${clip(fieldText(value))}`,
+    ([name, value]) => `${name} ${clip(fieldText(value), MAX_COMMAND_LENGTH)}`,
   )
 }
 
 /** A nested object reads like the fields around it, in parentheses. */
 function fieldText(value: unknown): string {
-  if (!(value instanceof Object)) return commandText(value)
+  if (typeof value === 'string') return value
+  if (!(value instanceof Object)) return JSON.stringify(value) ?? ''
   if (Array.isArray(value))
     return `[${value.slice(0, MAX_COMMAND_LENGTH).map(fieldText).join(',')}]`
   return `(${formatFields(value).join(', ')})`
@@ -249,18 +250,6 @@ function lossText(reason: string): string {
   return reason === 'lost' ? reason : `lost: ${reason}`
 }
 
-/** Formats a command for display. Strings lose their quotes. */
-function commandText(command: unknown): string {
-  return clip(typeof command === 'string' ? command : (JSON.stringify(command) ?? ''))
-}
-
-/** Like `commandText`, but a key/value operation or a no-op is put into words. */
 export function entryCommandText(command: unknown): string {
-  return clip(describeCommand(command))
-}
-
-function clip(text: string): string {
-  return text.length > MAX_COMMAND_LENGTH
-    ? `${text.slice(0, MAX_COMMAND_LENGTH)}…`
-    : text
+  return clip(describeCommand(command), MAX_COMMAND_LENGTH)
 }

@@ -1,5 +1,6 @@
 import { basename } from 'node:path'
 import { isCodeFailure, nameInSentence } from '../../../base/testlog/invariants.ts'
+import { pluralize } from '../../../base/testlog/plural.ts'
 import type { Analysis } from '../../logs/shared/analysis.ts'
 import type { RunStatus } from '../../logs/shared/run.ts'
 import { escapeControlChars, shorten } from '../../logs/shared/text.ts'
@@ -82,8 +83,7 @@ export function summarizePages(
   ).length
   const expectedCount = pages.filter(({ analysis }) => isAllExpected(analysis)).length
   const parts = tests.length > 0 ? [testCounts(tests)] : []
-  if (logCount > 0)
-    parts.push(logCount === 1 ? '1 cluster log' : `${logCount} cluster logs`)
+  if (logCount > 0) parts.push(pluralize(logCount, 'cluster log'))
   if (violatedCount > 0) parts.push(`${violatedCount} with invariant violations`)
   if (expectedCount > 0) parts.push(`${expectedCount} with expected violations`)
   return parts.join('; ')
@@ -94,11 +94,9 @@ function testCounts(pages: readonly Pick<TimelinePage, 'status'>[]): string {
     .map((status) => [status, pages.filter((page) => page.status === status).length])
     .filter(([, count]) => count !== 0)
     .map(([status, count]) => `${count} ${status}`)
-  const tests = pages.length === 1 ? '1 test' : `${pages.length} tests`
-  return `${tests}: ${counts.join(', ')}`
+  return `${pluralize(pages.length, 'test')}: ${counts.join(', ')}`
 }
 
 export function skippedText(lines: number): string {
-  const countText = lines === 1 ? '1 non-event line' : `${lines} non-event lines`
-  return `${countText} skipped`
+  return `${pluralize(lines, 'non-event line')} skipped`
 }

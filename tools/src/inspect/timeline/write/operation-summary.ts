@@ -1,6 +1,8 @@
 /** Puts a client's operation and a server's reply to it into words. */
+
 import { describeCondition } from '../../../base/testlog/command.ts'
 import { pluralize } from '../../../base/testlog/plural.ts'
+import { clip } from '../../../base/testlog/text.ts'
 
 type Fields = Readonly<Record<string, unknown>>
 
@@ -108,6 +110,5 @@ function quote(value: unknown): string {
     return JSON.stringify(
       value.length > MAX_VALUE_LENGTH ? `…${value.slice(-MAX_VALUE_LENGTH)}` : value,
     )
-  const text = JSON.stringify(value) ?? ''
-  return text.length > MAX_VALUE_LENGTH ? `${text.slice(0, MAX_VALUE_LENGTH)}…` : text
+  return clip(JSON.stringify(value) ?? '', MAX_VALUE_LENGTH)
 }

@@ -1,4 +1,5 @@
 import { describeOperation, operationIn } from '../../../base/testlog/command.ts'
+import { clip } from '../../../base/testlog/text.ts'
 import type { Rpc, RunEvent } from '../../logs/shared/event.ts'
 import type { OperationSpan } from '../page-format.ts'
 
@@ -112,14 +113,13 @@ function describeReturn(line: RunEvent): { text: string; request: string } {
   const keyField = (key !== '' || op === 'list') && { key }
   const operation = clip(
     describeOperation({ ...args, op, ...keyField, value, if: condition }),
+    MAX_TEXT_LENGTH,
   )
   // Unless it says so, a read that asked for this looks like a bug.
   const request = 'stale' in line ? `${operation} (stale allowed)` : operation
   const isRead = op === 'get' && answer?.value !== undefined
-  const text = isRead ? clip(`${request} → ${JSON.stringify(answer.value)}`) : request
+  const text = isRead
+    ? clip(`${request} → ${JSON.stringify(answer.value)}`, MAX_TEXT_LENGTH)
+    : request
   return { text, request }
-}
-
-function clip(text: string): string {
-  return text.length > MAX_TEXT_LENGTH ? `${text.slice(0, MAX_TEXT_LENGTH)}…` : text
 }

@@ -2,6 +2,7 @@
  * The one fact that a column shows after an event's short label. It never repeats the
  * label or the badge, and the side panel has the rest.
  */
+
 import {
   describeOperation,
   operationIn,
@@ -10,8 +11,8 @@ import {
 import { eventSpecificFields } from '../../../base/testlog/event.ts'
 import type { AnsweredRequest } from '../../../base/testlog/requests.ts'
 import { isHeartbeat, rpcFamily } from '../../../base/testlog/rpc.ts'
+import { stringifyValue } from '../../../base/testlog/text.ts'
 import type { LoggedEntry, Rpc, RunEvent } from '../../logs/shared/event.ts'
-import { stringifyValue } from '../../logs/shared/text.ts'
 import {
   configurationText,
   entryCommandText,

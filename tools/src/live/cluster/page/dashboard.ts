@@ -1,5 +1,5 @@
+import { pluralize } from '../../../base/testlog/plural.ts'
 import { button, h } from '../../../inspect/timeline/page/dom.ts'
-import { countWithNoun } from '../../../inspect/timeline/page/labels.ts'
 import { describeQuorum } from '../headline.ts'
 import type { ClusterView, SavedRun, ServerView } from '../page-data.ts'
 import { Charts } from './charts.ts'
@@ -74,7 +74,7 @@ export class Dashboard {
     )
     const ids = activeServers.map(({ id }) => id)
     const code = `${isLearnerCode ? 'your' : 'our'} ${part}`
-    this.title.textContent = `${countWithNoun(activeServers.length, 'server')} of ${code}`
+    this.title.textContent = `${pluralize(activeServers.length, 'server')} of ${code}`
     const exceptions = clusterState.exceptions.join('\n')
     // Rewriting the text would announce it again, and clear a selection.
     if (this.exceptions.textContent !== exceptions)

@@ -1,5 +1,6 @@
 /** Collects the logs of all inputs, and repairs those that were saved out of order. */
 
+import { pluralize } from '../../../../base/testlog/plural.ts'
 import { groupBy } from '../../shared/group-by.ts'
 import { createGroupLog, type ServerLog } from '../cluster/format-reader.ts'
 import { identifyByHost } from '../cluster/hosts.ts'
@@ -163,7 +164,7 @@ function describeOrigin(log: ServerLog): string {
 }
 
 function describeRepeats({ repeats }: Restored): string {
-  return `${repeats.toLocaleString('en-US')} repeated ${repeats === 1 ? 'line' : 'lines'}`
+  return pluralize(repeats, 'repeated line')
 }
 
 /** The lines keep their times, which may have come from a wrapper. */

@@ -6,12 +6,12 @@ import type {
   OperationCitation,
 } from '../../../../base/testlog/evidence.ts'
 import { TERMINATION_INVARIANT } from '../../../../base/testlog/invariants.ts'
-import { capitalize } from '../../../logs/shared/text.ts'
+import { pluralize } from '../../../../base/testlog/plural.ts'
+import { capitalize } from '../../../../base/testlog/text.ts'
 import { citedOperation, type FaultyStart } from '../../page-format.ts'
 import { citedRow } from '../facts/citations.ts'
 import { unansweredRequests } from '../facts/messages.ts'
 import { trigger } from '../facts/servers.ts'
-import { countWithNoun } from '../format-numbers.ts'
 import { EVENT, NONE, type Timeline } from '../timeline.ts'
 import { type Clue, clue, logEnd, messageAt, msBetween, standing } from './clue.ts'
 import { changeClues, electionClues, voteClue } from './election-clues.ts'
@@ -141,7 +141,7 @@ function unansweredClues(timeline: Timeline, lane: number): Clue[] {
   const [row, ...more] = unansweredRequests(timeline, lane)
   if (row === undefined) return []
   const others =
-    more.length > 0 ? `, or to ${countWithNoun(more.length, 'later request')}` : ''
+    more.length > 0 ? `, or to ${pluralize(more.length, 'later request')}` : ''
   const predicate = `received ${messageAt(timeline, row)} as ${standing(timeline, row)}, and never replied to it${others}`
   const stepDown = timeline.changes[lane]?.find((at) => at > row)
   return [

@@ -1,11 +1,11 @@
 /** What a server knew when it acted, in the order in which the paper's rule checks it. */
 
+import { pluralize } from '../../../../base/testlog/plural.ts'
 import { rpcFamily } from '../../../../base/testlog/rpc.ts'
-import { stringifyValue } from '../../../logs/shared/text.ts'
+import { stringifyValue } from '../../../../base/testlog/text.ts'
 import { compareCandidate } from '../facts/elections.ts'
 import { checkConsistency, commitChange, entryAt } from '../facts/entries.ts'
 import { authorOf, type Quorum, stateBefore } from '../facts/servers.ts'
-import { countWithNoun } from '../format-numbers.ts'
 import { laneName, serverLabel } from '../labels.ts'
 import { EVENT, NONE, type Timeline } from '../timeline.ts'
 import { logEnd } from './clue.ts'
@@ -121,7 +121,7 @@ export function describeQuorum(
           'itself',
         ]
       : [`It had votes from ${names}`, 'its own vote']
-  const total = countWithNoun(members.length, state.members ? 'member' : 'server')
+  const total = pluralize(members.length, state.members ? 'member' : 'server')
   const note = members.includes(self)
     ? `counting ${own}`
     : `not counting ${own} (it is not a member)`

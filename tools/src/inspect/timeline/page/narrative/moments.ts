@@ -1,6 +1,6 @@
 /** The moments of a story, how repeats collapse, and the words that they share. */
 
-import { capitalize } from '../../../logs/shared/text.ts'
+import { capitalize } from '../../../../base/testlog/text.ts'
 import { laneLabel } from '../labels.ts'
 import { floorIndex, type Timeline } from '../timeline.ts'
 

@@ -1,12 +1,12 @@
 /** Puts a run's milestones into words, and groups those that repeat. */
 
 import type { Fault } from '../../../../base/testlog/event.ts'
+import { pluralize } from '../../../../base/testlog/plural.ts'
+import { capitalize } from '../../../../base/testlog/text.ts'
 import { describeFault, serverFaultVerb } from '../../../logs/shared/fault-kinds.ts'
-import { capitalize } from '../../../logs/shared/text.ts'
 import type { OperationSpan, SkippedRetry } from '../../page-format.ts'
 import type { Milestone } from '../facts/milestones.ts'
 import { authorOf, membersAt } from '../facts/servers.ts'
-import { countWithNoun } from '../format-numbers.ts'
 import { NONE, type Timeline } from '../timeline.ts'
 import {
   describeEntries,
@@ -153,7 +153,7 @@ function describeSkips(all: readonly SkippedRetry[]): string {
     return `${names.length > 1 ? 'entries' : 'entry'} ${listWords(names)}`
   }
   if (all.length > MAX_LISTED_OPERATIONS)
-    return `${countWithNoun(all.length, 'entry', 'entries')} as retries`
+    return `${pluralize(all.length, 'entry', 'entries')} as retries`
   const skipped = entries(all.map(({ index }) => index))
   const originals = entries(all.map(({ original }) => original))
   return `${skipped} as ${all.length > 1 ? 'retries' : 'a retry'} of ${originals}`
@@ -189,7 +189,7 @@ function describeOperations(all: readonly OperationSpan[]): string {
   const name = isOneClient ? `Client ${client}` : 'Clients'
   const what =
     all.length > MAX_LISTED_OPERATIONS
-      ? countWithNoun(all.length, 'operation')
+      ? pluralize(all.length, 'operation')
       : listWords(all.map(({ text = '' }) => text))
   const result = outcome === 'unknown' ? 'outcome unknown' : outcome
   if (retries === 0)
