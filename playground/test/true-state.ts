@@ -1,7 +1,7 @@
 /** Generates faults and membership changes, and keeps its own record of their effects. */
 import type { Random } from 'tools/simulator/random'
 import type { Simulation } from 'tools/simulator/simulation'
-import { entryConfiguration } from 'tools/testlog/configuration'
+import { entryConfiguration } from 'tools/testlog/entry'
 import { MAX_SERVERS, type UntimedAction } from '../src/sim/action.ts'
 import type { Part } from '../src/sim/part.ts'
 import { PlaygroundSimulation } from '../src/sim/simulation.ts'

@@ -1,6 +1,6 @@
 /** Who belongs to the cluster. No single server's configuration can be trusted on that. */
 import type { AppliedEntry, ServerView } from 'tools/simulator/view'
-import { entryConfiguration } from 'tools/testlog/configuration'
+import { entryConfiguration } from 'tools/testlog/entry'
 
 interface LogEnd {
   readonly lastIndex: number

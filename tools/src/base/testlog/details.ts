@@ -6,7 +6,7 @@ import {
   operationIn,
   parseOperation,
 } from './command.ts'
-import { describeMembers, entryConfiguration } from './configuration.ts'
+import { describeMembers, entryConfiguration } from './entry.ts'
 import {
   eventSpecificFields,
   isKnownEvent,

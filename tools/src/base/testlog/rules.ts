@@ -1,7 +1,7 @@
 /**
  * Explains the paper's rules for servers (Figure 2), and maps each event to its rule.
  */
-import { entryConfiguration } from './configuration.ts'
+import { entryConfiguration } from './entry.ts'
 import { isKnownEvent, type KnownEvent, type Role, type TestLogLine } from './event.ts'
 import { isHeartbeat } from './rpc.ts'
 

@@ -6,11 +6,11 @@ import {
   useColor,
 } from '../../base/cli/print.ts'
 import { describeCommand } from '../../base/testlog/command.ts'
+import { addedDetails } from '../../base/testlog/details.ts'
 import {
   describeMembershipChange,
   entryConfiguration,
-} from '../../base/testlog/configuration.ts'
-import { addedDetails } from '../../base/testlog/details.ts'
+} from '../../base/testlog/entry.ts'
 import { isKnownEvent, type State, type TestLogLine } from '../../base/testlog/event.ts'
 import { prettyLine, STEP_COLUMN } from '../../base/testlog/pretty.ts'
 import { type AnsweredRequest, RequestIndex } from '../../base/testlog/requests.ts'

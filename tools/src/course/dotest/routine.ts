@@ -3,7 +3,7 @@
  * campaign is news once it wins, and a heartbeat once it has an effect.
  */
 import { operationIn } from '../../base/testlog/command.ts'
-import { entryConfiguration } from '../../base/testlog/configuration.ts'
+import { entryConfiguration } from '../../base/testlog/entry.ts'
 import type { Role, Rpc, TestLogLine } from '../../base/testlog/event.ts'
 import { isHeartbeat, isRejection, rpcFamily } from '../../base/testlog/rpc.ts'
 import { stepOf } from '../../base/testlog/step.ts'

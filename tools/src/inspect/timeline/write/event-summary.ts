@@ -4,11 +4,8 @@ import {
   isOperation,
   operationIn,
 } from '../../../base/testlog/command.ts'
-import {
-  describeMembers,
-  entryConfiguration,
-} from '../../../base/testlog/configuration.ts'
 import { describeOutcome, describeSkip } from '../../../base/testlog/details.ts'
+import { describeMembers, entryConfiguration } from '../../../base/testlog/entry.ts'
 import { eventSpecificFields, isKnownEvent } from '../../../base/testlog/event.ts'
 import { informativeArgs, isHeartbeat } from '../../../base/testlog/rpc.ts'
 import { describeStep, stepOf } from '../../../base/testlog/step.ts'

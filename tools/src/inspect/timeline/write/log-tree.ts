@@ -2,7 +2,7 @@ import { isOperation } from '../../../base/testlog/command.ts'
 import {
   describeMembershipChange,
   entryConfiguration,
-} from '../../../base/testlog/configuration.ts'
+} from '../../../base/testlog/entry.ts'
 import type { LoggedConfiguration } from '../../../base/testlog/event.ts'
 import type { LoggedEntry } from '../../logs/shared/event.ts'
 import {
