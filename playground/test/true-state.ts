@@ -1,7 +1,7 @@
 /** Generates faults and membership changes, and keeps its own record of their effects. */
 import type { Random } from 'tools/simulator/random'
 import type { Simulation } from 'tools/simulator/simulation'
-import { entryConfiguration } from 'tools/testlog/entry'
+import { entryMembers } from 'tools/testlog/entry'
 import { MAX_SERVERS, type UntimedAction } from '../src/sim/action.ts'
 import type { Part } from '../src/sim/part.ts'
 import { PlaygroundSimulation } from '../src/sim/simulation.ts'
@@ -47,7 +47,7 @@ export class TrueState {
     let lastIndex = 0
     for (const { event, server, entries = [], index = 0 } of this.run.events) {
       for (const entry of event === 'append' ? entries : []) {
-        const members = entryConfiguration(entry)?.members.map(({ id }) => id)
+        const members = entryMembers(entry)
         if (members) appended.set(`${server} ${entry.index}`, members)
         else appended.delete(`${server} ${entry.index}`)
       }

@@ -1,6 +1,6 @@
 /** Who belongs to the cluster. No single server's configuration can be trusted on that. */
 import type { AppliedEntry, ServerView } from 'tools/simulator/view'
-import { entryConfiguration } from 'tools/testlog/entry'
+import { entryMembers } from 'tools/testlog/entry'
 
 interface LogEnd {
   readonly lastIndex: number
@@ -93,9 +93,8 @@ export class Membership {
 
   noteApplied({ index, term }: AppliedEntry, view: ServerView, now: number): void {
     if (index <= this.latest.lastIndex) return
-    const configuration = entryConfiguration(view.entryAt(index) ?? {})
-    if (!configuration) return
-    const members = configuration.members.map(({ id }) => id)
+    const members = entryMembers(view.entryAt(index))
+    if (!members) return
     if (members.join() !== this.committed.join()) this.changedAt = now
     this.latest = { lastIndex: index, lastTerm: term, members }
     this.seenConfigurations.add(members.join())

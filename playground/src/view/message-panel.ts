@@ -1,4 +1,4 @@
-import { describeCommand } from 'tools/testlog/command'
+import { describeEntry } from 'tools/testlog/entry'
 import { informativeArgs } from 'tools/testlog/rpc'
 import { clip } from 'tools/testlog/text'
 import { button, h } from 'tools/timeline/page/dom'
@@ -101,5 +101,5 @@ function formatField(name: string, value: unknown): string {
 }
 
 function formatEntry(entry: { term?: number; command?: unknown } | null): string {
-  return `${describeCommand(entry?.command)} t${entry?.term}`
+  return `${describeEntry(entry)} t${entry?.term}`
 }

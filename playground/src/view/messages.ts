@@ -1,6 +1,6 @@
 /** Draws the messages in flight, and the legend that explains their shapes. */
 import type { Rpc } from 'tools/testlog/event'
-import { rpcFamily } from 'tools/testlog/rpc'
+import { entryCount, rpcFamily } from 'tools/testlog/rpc'
 import { h } from 'tools/timeline/page/dom'
 import type { Part } from '../sim/part.ts'
 import { isClientRpc } from '../sim/significance.ts'
@@ -151,8 +151,8 @@ function messageStyle(rpc: Rpc): MessageStyle {
     return args.voteGranted === true ? VOTE : DENIAL
   }
   if (kind === 'reply') return args.success === true ? SUCCESS : REJECTION
-  const entryCount = Array.isArray(args.entries) ? args.entries.length : 0
-  return entryCount === 0 ? HEARTBEAT : { ...ENTRIES, sign: String(entryCount) }
+  const count = entryCount(args)
+  return count === 0 ? HEARTBEAT : { ...ENTRIES, sign: String(count) }
 }
 
 function drawShape({ path, sign }: MessageStyle): SVGElement[] {

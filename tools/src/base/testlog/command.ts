@@ -63,6 +63,15 @@ export function describeOperation(operation: Readonly<Record<string, unknown>>):
   return condition === undefined ? text : `${text} ${describeCondition(condition)}`
 }
 
+/** Only the operation's name and key, such as `put x`. */
+export function operationName({
+  op,
+  key,
+  prefix,
+}: Readonly<Record<string, unknown>>): string {
+  return describeOperation({ op, key, prefix })
+}
+
 export function describeCondition(condition: unknown): string {
   const { version, absent } = Object(condition)
   if (version !== undefined) return `if version ${quote(version)}`

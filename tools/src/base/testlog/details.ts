@@ -6,7 +6,7 @@ import {
   operationIn,
   parseOperation,
 } from './command.ts'
-import { describeMembers, entryConfiguration } from './entry.ts'
+import { describeMembers, entryMembers } from './entry.ts'
 import {
   eventSpecificFields,
   isKnownEvent,
@@ -16,7 +16,7 @@ import {
   type State,
   type TestLogLine,
 } from './event.ts'
-import { informativeArgs, rpcFamily } from './rpc.ts'
+import { allowsStaleRead, informativeArgs, rpcFamily } from './rpc.ts'
 import { describeStep, stepOf } from './step.ts'
 import { clip } from './text.ts'
 
@@ -148,16 +148,17 @@ function describeChange(line: TestLogLine, before: State): string {
 }
 
 function describeRpc(rpc: Rpc, ownTerm: number | undefined): string {
-  const args = informativeArgs(rpc)
+  const args = { ...informativeArgs(rpc) }
   const operation = operationIn(args)
   if (operation) {
-    const isStale = args.stale === true || args.consistency === 'stale'
     const hasArguments = Object.keys(operation).length > 1
     const words = [
       hasArguments && shorten(describeOperation(operation)),
       describeSession(operation),
     ]
-    return [...words, isStale ? 'stale=true' : ''].filter(Boolean).join(' ')
+    return [...words, allowsStaleRead(args) ? 'stale=true' : '']
+      .filter(Boolean)
+      .join(' ')
   }
   if (typeof args.outcome === 'string') return describeOutcome(args)
   // An election is about terms. Elsewhere, a term is news only if it differs.
@@ -216,7 +217,7 @@ function describeEntries(entries: readonly unknown[]): string {
     : MAX_ENTRIES
   const shown = entries.slice(0, limit).map((entry) => {
     if (!isEntry(entry)) return describeValue(entry)
-    const ids = entryConfiguration(entry)?.members.map(({ id }) => id)
+    const ids = entryMembers(entry)
     const text = ids ? `(${describeMembers(ids)})` : describeCommand(entry.command)
     return `${shorten(text)}@t${entry.term}`
   })

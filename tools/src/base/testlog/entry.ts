@@ -1,32 +1,55 @@
-/** Formats cluster configurations and membership changes. */
-import type { LoggedConfiguration } from './event.ts'
+/** Describes log entries: their commands, configurations and positions. */
+import { describeCommand } from './command.ts'
+import { stringifyValue } from './text.ts'
 
-/** Returns a log entry's configuration, or null if it has no valid one. */
-export function entryConfiguration(entry: object): LoggedConfiguration | null {
-  const { configuration } = entry as { configuration?: unknown }
-  const { members } = (configuration ?? {}) as { members?: unknown }
-  const isValid = Array.isArray(members) && members.every(isMember)
-  return isValid ? (configuration as LoggedConfiguration) : null
+export interface MemberChange {
+  readonly verb: 'add' | 'remove'
+  readonly server: number
 }
 
-function isMember(value: unknown): boolean {
-  const { id } = (value ?? {}) as { id?: unknown }
-  return typeof id === 'number'
+/** The server IDs in a log entry's configuration, or null if it has no valid one. */
+export function entryMembers(entry: object | null | undefined): number[] | null {
+  const { configuration } = (entry ?? {}) as { configuration?: { members?: unknown } }
+  const members = configuration?.members
+  if (!Array.isArray(members)) return null
+  const ids = members.map((member) => member?.id)
+  return ids.every((id) => typeof id === 'number') ? ids : null
+}
+
+/** Empty if the previous members are unknown. */
+export function memberChanges(
+  ids: readonly number[],
+  before: readonly number[] = ids,
+): MemberChange[] {
+  const added = ids.filter((id) => !before.includes(id))
+  const removed = before.filter((id) => !ids.includes(id))
+  return [
+    ...added.map((server) => ({ verb: 'add' as const, server })),
+    ...removed.map((server) => ({ verb: 'remove' as const, server })),
+  ]
 }
 
 /** Describes the change from the previous members, or lists the new ones if unknown. */
-export function describeMembershipChange(
-  { members }: LoggedConfiguration,
-  before: readonly number[] | undefined,
+export function describeMembers(
+  ids: readonly number[],
+  before?: readonly number[],
 ): string {
-  const ids = members.map(({ id }) => id)
-  if (!before) return describeMembers(ids)
-  const added = ids.filter((id) => !before.includes(id)).map((id) => `add server ${id}`)
-  const removed = before.filter((id) => !ids.includes(id))
-  const changes = [...added, ...removed.map((id) => `remove server ${id}`)]
-  return changes.join(', ') || describeMembers(ids)
+  const changes = memberChanges(ids, before).map(
+    ({ verb, server }) => `${verb} server ${server}`,
+  )
+  return changes.join(', ') || `members ${ids.join(', ') || 'none'}`
 }
 
-export function describeMembers(ids: readonly number[]): string {
-  return `members ${ids.join(', ') || 'none'}`
+/** An entry's command or its members. @param before the previous members, if known. */
+export function describeEntry(
+  entry: { readonly command?: unknown } | null,
+  before?: readonly number[],
+): string {
+  const ids = entryMembers(entry)
+  return ids ? describeMembers(ids, before) : describeCommand(entry?.command)
+}
+
+/** Such as `3@t1`, or only the index if the term is unknown. */
+export function formatPosition(index: unknown, term: unknown): string {
+  return stringifyValue(index) + (term === undefined ? '' : `@t${stringifyValue(term)}`)
 }

@@ -128,11 +128,9 @@ export interface LoggedEntry {
   readonly term: number
   readonly command: unknown
   /** Present on membership changes. */
-  readonly configuration?: LoggedConfiguration
-}
-
-export interface LoggedConfiguration {
-  readonly members: readonly { readonly id: number; readonly address?: unknown }[]
+  readonly configuration?: {
+    readonly members: readonly { readonly id: number; readonly address?: unknown }[]
+  }
 }
 
 /**

@@ -1,8 +1,9 @@
 /** Tells which request a reply answers, since a reply's own fields don't say. */
 
-import { describeOperation, operationIn } from './command.ts'
+import { operationIn, operationName } from './command.ts'
+import { formatPosition } from './entry.ts'
 import type { Rpc, TestLogLine } from './event.ts'
-import { rpcFamily } from './rpc.ts'
+import { entryCount, rpcFamily } from './rpc.ts'
 import { clip } from './text.ts'
 
 /** Bounds the memory for a long log. A reply to a much older request gets no text. */
@@ -80,18 +81,14 @@ export function describeAnswered(
   const { name, prevLogIndex, prevLogTerm, ageMs } = request
   const isSameTerm = request.term !== undefined && request.term === rpc?.args.term
   if (isSameTerm && ageMs === undefined) return ''
-  const term = prevLogTerm === undefined ? '' : `@t${prevLogTerm}`
-  const after = prevLogIndex ? ` after ${prevLogIndex}${term}` : ''
+  const after = prevLogIndex ? ` after ${formatPosition(prevLogIndex, prevLogTerm)}` : ''
   return `for ${name}${after}${ageMs === undefined ? '' : `, sent ${ageMs} ms ago`}`
 }
 
 /** Null if nothing in the request sets it apart. */
 function contentsOf({ method, args }: Rpc): AnsweredRequest | null {
   const operation = operationIn(args)
-  if (operation) {
-    const { op, key, prefix } = operation
-    return { name: clip(describeOperation({ op, key, prefix }), MAX_NAME_LENGTH) }
-  }
+  if (operation) return { name: clip(operationName(operation), MAX_NAME_LENGTH) }
   const { term, offset, path } = args
   if (typeof path === 'string' && typeof args.method === 'string')
     return { name: clip(`${args.method} ${path}`, MAX_NAME_LENGTH) }
@@ -104,7 +101,7 @@ function contentsOf({ method, args }: Rpc): AnsweredRequest | null {
 }
 
 function appendContents(args: Rpc['args']): AnsweredRequest | null {
-  const count = Array.isArray(args.entries) ? args.entries.length : 0
+  const count = entryCount(args)
   const { prevLogIndex } = args
   if (typeof prevLogIndex !== 'number') {
     const { term } = args

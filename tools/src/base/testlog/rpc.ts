@@ -27,9 +27,21 @@ export function rpcColorIndex(method: string): number {
 /** An AppendEntries request without entries. */
 export function isHeartbeat({ method, kind, args }: Omit<Rpc, 'id'>): boolean {
   if (kind !== 'request' || rpcFamily(method) !== 'append') return false
-  // This is a client's key/value append, not AppendEntries.
-  if ('operation' in args || 'asked' in args) return false
-  return !Array.isArray(args.entries) || args.entries.length === 0
+  // A client's key/value append is in that family too.
+  return !isClientRequest(args) && entryCount(args) === 0
+}
+
+export function entryCount({ entries }: Rpc['args']): number {
+  return Array.isArray(entries) ? entries.length : 0
+}
+
+/** A request has `operation` in part 4, where reads use the log, and `asked` after that. */
+export function isClientRequest(args: Rpc['args']): boolean {
+  return 'operation' in args || 'asked' in args
+}
+
+export function allowsStaleRead({ stale, consistency }: Rpc['args']): boolean {
+  return stale === true || consistency === 'stale'
 }
 
 /** A server's refusal of entries or of a vote. */
@@ -37,11 +49,15 @@ export function isRejection({ kind, args }: Omit<Rpc, 'id'>): boolean {
   return kind === 'reply' && (args.success === false || args.voteGranted === false)
 }
 
-/** A copy of the arguments, without the conflict hint that gRPC adds to a success. */
-export function informativeArgs({ args }: Omit<Rpc, 'id'>): Record<string, unknown> {
+/** The arguments, without the conflict hint that gRPC adds to a success. */
+export function informativeArgs({ args }: Omit<Rpc, 'id'>): Rpc['args'] {
+  if (args.success !== true) return args
   const { conflictTerm: _term, conflictIndex: _index, ...rest } = args
-  return args.success === true ? rest : { ...args }
+  return rest
 }
+
+/** Nothing in the log ends a reply's turn. In virtual time, it takes no time at all. */
+export const MAX_TURN_MS = 2
 
 /** Clients and servers share one ID space. This is above any realistic server ID. */
 export const FIRST_CLIENT_ID = 100

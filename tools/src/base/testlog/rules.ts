@@ -1,9 +1,15 @@
 /**
  * Explains the paper's rules for servers (Figure 2), and maps each event to its rule.
  */
-import { entryConfiguration } from './entry.ts'
-import { isKnownEvent, type KnownEvent, type Role, type TestLogLine } from './event.ts'
-import { isHeartbeat } from './rpc.ts'
+import { entryMembers } from './entry.ts'
+import {
+  isKnownEvent,
+  type KnownEvent,
+  type Role,
+  type Rpc,
+  type TestLogLine,
+} from './event.ts'
+import { allowsStaleRead, isClientRequest, isHeartbeat } from './rpc.ts'
 
 export interface PaperRule {
   readonly title: string
@@ -546,9 +552,8 @@ export function ruleNameForEvent(event: RuleEvent, hasLog: boolean): RuleName | 
     case 'role':
       return ruleForRole(event)
     case 'send':
-      return ruleForSending(event, hasLog)
     case 'receive':
-      return ruleForReceiving(event, hasLog)
+      return event.rpc ? ruleForMessage(event.rpc, kind, hasLog) : null
     case 'submit':
       return event.index === undefined ? 'refuseCommand' : 'submit'
     case 'append':
@@ -580,16 +585,12 @@ const RULE_BY_CLIENT_OUTCOME: ReadonlyMap<unknown, RuleName> = new Map([
   ['unknown', 'toldUnknown'],
 ])
 
-/** A request has `operation` in part 4, where reads use the log, and `asked` after that. */
-function ruleForService({
-  method,
-  args,
-}: NonNullable<RuleEvent['rpc']>): RuleName | null {
+function ruleForService({ method, args }: Rpc): RuleName | null {
   const isRead = method === 'Get' || method === 'List'
-  if (isRead && (args.stale === true || args.consistency === 'stale')) return 'staleRead'
+  if (isRead && allowsStaleRead(args)) return 'staleRead'
   if (isRead && 'asked' in args) return 'read'
   if (isRead && args.outcome === 'done') return 'answerRead'
-  if ('operation' in args || 'asked' in args) return 'request'
+  if (isClientRequest(args)) return 'request'
   return RULE_BY_RESPONSE.get(args.outcome) ?? null
 }
 
@@ -604,7 +605,7 @@ function hasConfiguration(entries: unknown): boolean {
   if (!Array.isArray(entries)) return false
   const isFirst = ({ index }: { index?: unknown }) =>
     typeof index !== 'number' || index <= 1
-  return entries.some((entry) => entry && !isFirst(entry) && entryConfiguration(entry))
+  return entries.some((entry) => entryMembers(entry) && !isFirst(entry))
 }
 
 function ruleForRole({ role, state, was, server = -1 }: RuleEvent): RuleName | null {
@@ -642,47 +643,32 @@ const FIGURE_3 = [
   'State Machine Safety',
 ]
 
-function ruleForSending({ rpc }: RuleEvent, hasLog: boolean): RuleName | null {
-  if (rpc?.method === 'RequestVote') {
-    if (rpc.kind === 'request') return 'askVote'
-    return rpc.args.voteGranted === true ? 'grant' : 'refuse'
-  }
-  if (rpc?.method === 'PreVote') {
-    if (rpc.kind === 'request') return 'askPreVote'
-    return rpc.args.voteGranted === true ? 'wouldVote' : 'wouldNotVote'
-  }
-  if (rpc?.method === 'TimeoutNow') {
-    return rpc.kind === 'request' ? 'handOver' : 'standAtOnce'
-  }
-  if (rpc?.method === 'InstallSnapshot') {
-    return rpc.kind === 'request' ? 'sendSnapshot' : 'answerSnapshot'
-  }
-  if (rpc?.method === 'ReadIndex') {
-    return rpc.kind === 'request' ? 'askReadIndex' : 'answerReadIndex'
-  }
-  if (rpc?.method !== 'AppendEntries') return rpc ? ruleForService(rpc) : null
-  if (rpc.kind === 'request') return isHeartbeat(rpc) ? 'heartbeat' : 'sendEntries'
-  if (rpc.args.success !== true) return 'refuseEntries'
-  return hasLog ? 'acceptEntries' : 'hearLeader'
-}
+/** The rules for sending and receiving a request, and then its reply. */
+const RULES_BY_METHOD: ReadonlyMap<string, readonly RuleName[]> = new Map([
+  ['RequestVote', ['askVote', 'hearVoteRequest', 'refuse', 'countVotes']],
+  ['PreVote', ['askPreVote', 'hearPreVote', 'wouldNotVote', 'countPreVotes']],
+  ['AppendEntries', ['sendEntries', 'hearLeader', 'refuseEntries', 'hearFollower']],
+  ['TimeoutNow', ['handOver', 'standAtOnce', 'standAtOnce', 'handedOver']],
+  [
+    'InstallSnapshot',
+    ['sendSnapshot', 'hearSnapshot', 'answerSnapshot', 'hearReceived'],
+  ],
+  ['ReadIndex', ['askReadIndex', 'hearReadIndex', 'answerReadIndex', 'haveReadIndex']],
+])
 
-function ruleForReceiving({ rpc }: RuleEvent, hasLog: boolean): RuleName | null {
-  if (rpc?.method === 'RequestVote') {
-    return rpc.kind === 'request' ? 'hearVoteRequest' : 'countVotes'
-  }
-  if (rpc?.method === 'PreVote') {
-    return rpc.kind === 'request' ? 'hearPreVote' : 'countPreVotes'
-  }
-  if (rpc?.method === 'TimeoutNow') {
-    return rpc.kind === 'request' ? 'standAtOnce' : 'handedOver'
-  }
-  if (rpc?.method === 'InstallSnapshot') {
-    return rpc.kind === 'request' ? 'hearSnapshot' : 'hearReceived'
-  }
-  if (rpc?.method === 'ReadIndex') {
-    return rpc.kind === 'request' ? 'hearReadIndex' : 'haveReadIndex'
-  }
-  if (rpc?.method !== 'AppendEntries') return rpc ? ruleForService(rpc) : null
-  if (rpc.kind === 'request') return 'hearLeader'
-  return hasLog ? 'hearFollower' : 'hearHeartbeatReply'
+function ruleForMessage(
+  rpc: Rpc,
+  event: 'send' | 'receive',
+  hasLog: boolean,
+): RuleName | null {
+  const step = (rpc.kind === 'request' ? 0 : 2) + (event === 'send' ? 0 : 1)
+  const rule = RULES_BY_METHOD.get(rpc.method)?.[step]
+  const { voteGranted, success } = rpc.args
+  if (rule === 'refuse' && voteGranted === true) return 'grant'
+  if (rule === 'wouldNotVote' && voteGranted === true) return 'wouldVote'
+  if (rule === 'sendEntries' && isHeartbeat(rpc)) return 'heartbeat'
+  if (rule === 'refuseEntries' && success === true)
+    return hasLog ? 'acceptEntries' : 'hearLeader'
+  if (rule === 'hearFollower' && !hasLog) return 'hearHeartbeatReply'
+  return rule ?? ruleForService(rpc)
 }

@@ -7,10 +7,7 @@ import {
 } from '../../base/cli/print.ts'
 import { describeCommand } from '../../base/testlog/command.ts'
 import { addedDetails } from '../../base/testlog/details.ts'
-import {
-  describeMembershipChange,
-  entryConfiguration,
-} from '../../base/testlog/entry.ts'
+import { describeMembers, entryMembers } from '../../base/testlog/entry.ts'
 import { isKnownEvent, type State, type TestLogLine } from '../../base/testlog/event.ts'
 import { prettyLine, STEP_COLUMN } from '../../base/testlog/pretty.ts'
 import { type AnsweredRequest, RequestIndex } from '../../base/testlog/requests.ts'
@@ -218,9 +215,9 @@ class TestPrinter {
   private changeIn(line: TestLogLine): string | undefined {
     const { event, role, entries } = line
     if (event !== 'append' || role !== 'Leader') return undefined
-    const configuration = entryConfiguration(entries?.[0] ?? {})
-    const members = this.states.get(authorOf(line))?.members
-    return configuration ? describeMembershipChange(configuration, members) : undefined
+    const ids = entryMembers(entries?.[0])
+    const before = this.states.get(authorOf(line))?.members
+    return ids ? describeMembers(ids, before) : undefined
   }
 
   private remember(line: TestLogLine): void {

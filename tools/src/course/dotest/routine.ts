@@ -3,15 +3,19 @@
  * campaign is news once it wins, and a heartbeat once it has an effect.
  */
 import { operationIn } from '../../base/testlog/command.ts'
-import { entryConfiguration } from '../../base/testlog/entry.ts'
+import { entryMembers } from '../../base/testlog/entry.ts'
 import type { Role, Rpc, TestLogLine } from '../../base/testlog/event.ts'
-import { isHeartbeat, isRejection, rpcFamily } from '../../base/testlog/rpc.ts'
+import {
+  entryCount,
+  isHeartbeat,
+  isRejection,
+  MAX_TURN_MS,
+  rpcFamily,
+} from '../../base/testlog/rpc.ts'
 import { stepOf } from '../../base/testlog/step.ts'
 
 /** What is routine from which part on, because an earlier chapter has taught it. */
 const FIRST_PART = { votes: 3, rounds: 4 }
-/** In virtual time, handling a message takes no time at all. */
-const MAX_TURN_MS = 2
 /** How many chunks of each snapshot to show, besides the last one. */
 const CHUNKS_SHOWN = 2
 /** How many events before a failure to show, and then how many more but heartbeats. */
@@ -130,9 +134,9 @@ export class RoutineDetector {
 
   private repeatKind(rpc: Rpc): RatedEvent['repeats'] {
     if (isHeartbeat(rpc)) return 'heartbeat'
-    const { term, prevLogIndex, entries } = rpc.args
+    const { term, prevLogIndex } = rpc.args
     const link = `${rpc.from} ${rpc.to}`
-    const batch = `${term} ${prevLogIndex} ${(entries as unknown[]).length}`
+    const batch = `${term} ${prevLogIndex} ${entryCount(rpc.args)}`
     if (this.lastSent.get(link) === batch) return 'resend'
     this.lastSent.set(link, batch)
     return undefined
@@ -201,7 +205,7 @@ function rateStep(
   switch (event) {
     case 'append':
       if (previous?.event === 'truncate') return 'news'
-      if (!entries.some(entryConfiguration)) return 'routine'
+      if (!entries.some(entryMembers)) return 'routine'
       return role === 'Leader' ? 'news' : 'detail'
     case 'persist':
     case 'progress':

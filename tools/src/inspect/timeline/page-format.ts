@@ -2,6 +2,7 @@
  * The data format shared by the page writer and the page's script. It is columnar, with
  * one number per row, because a million objects would overwhelm a browser.
  */
+import type { MemberChange } from '../../base/testlog/entry.ts'
 import type { Fault, Outcome, TestLogLine } from '../../base/testlog/event.ts'
 import type { Citation, OperationCitation } from '../../base/testlog/evidence.ts'
 import type { TestSource, TestStep } from '../../base/testlog/step.ts'
@@ -55,11 +56,9 @@ export const ENTRY_KINDS = [
 export type EntryKind = (typeof ENTRY_KINDS)[number]
 
 /** A configuration entry that adds or removes one server. */
-export interface MembershipChange {
+export interface MembershipChange extends MemberChange {
   /** The entry, as a node of the log tree. */
   readonly node: number
-  readonly verb: 'add' | 'remove'
-  readonly server: number
 }
 
 /** An `apply` row whose entry was skipped as a retry of the one at index `original`. */

@@ -5,7 +5,7 @@ import {
   operationIn,
 } from '../../../base/testlog/command.ts'
 import { describeOutcome, describeSkip } from '../../../base/testlog/details.ts'
-import { describeMembers, entryConfiguration } from '../../../base/testlog/entry.ts'
+import { describeMembers, entryMembers } from '../../../base/testlog/entry.ts'
 import { eventSpecificFields, isKnownEvent } from '../../../base/testlog/event.ts'
 import { informativeArgs, isHeartbeat } from '../../../base/testlog/rpc.ts'
 import { describeStep, stepOf } from '../../../base/testlog/step.ts'
@@ -20,22 +20,6 @@ const MAX_COMMAND_LENGTH = 40
 const MAX_COMMANDS = 4
 /** Total length of the listed commands, leaving space for the fields that follow. */
 const MAX_COMMANDS_LENGTH = 60
-
-/** The RPC arguments that a summary doesn't list by name. */
-const DESCRIBED_FIELDS: ReadonlySet<string> = new Set([
-  'term',
-  'entries',
-  'success',
-  'voteGranted',
-  'leaderCommit',
-  'isHandover',
-  'lastLogIndex',
-  'lastLogTerm',
-  'prevLogIndex',
-  'prevLogTerm',
-  'candidateId',
-  'leaderId',
-])
 
 /**
  * Describes the membership change made by an entry, or returns null if none is known.
@@ -101,19 +85,16 @@ function summarizeRpc(rpc: Omit<Rpc, 'id'>, changeAt?: MembershipChangeLookup): 
     prevLogIndex,
     prevLogTerm,
     isHandover,
-  } = rpc.args
+    candidateId: _candidateId,
+    leaderId: _leaderId,
+    ...rest
+  } = informativeArgs(rpc)
   const parts: string[] = []
   if (term !== undefined) parts.push(`term ${stringifyValue(term)}`)
   if (isHeartbeat(rpc)) parts.push('heartbeat')
   else if (Array.isArray(entries)) {
     const firstIndex = typeof prevLogIndex === 'number' ? prevLogIndex + 1 : 0
-    const indexed = entries.map((entry, i) => ({
-      index: firstIndex + i,
-      term: entry?.term,
-      command: entry?.command,
-      configuration: entry?.configuration,
-    }))
-    parts.push(summarizeEntries(indexed, changeAt))
+    parts.push(summarizeEntries(entries, changeAt, firstIndex))
   }
   if (success !== undefined) parts.push(success ? 'success' : 'rejected')
   const vote = rpc.method === 'PreVote' ? 'pre-vote' : 'vote'
@@ -127,15 +108,8 @@ function summarizeRpc(rpc: Omit<Rpc, 'id'>, changeAt?: MembershipChangeLookup): 
     parts.push(`after entry ${indexAndTerm(prevLogIndex, prevLogTerm)}`)
   }
   if (isHandover === true) parts.push('leadership transfer')
-  if (Object.keys(rpc.args).some((name) => !DESCRIBED_FIELDS.has(name))) {
-    const rest = Object.fromEntries(
-      Object.entries(withoutEnvelope(informativeArgs(rpc))).filter(
-        ([name]) => !DESCRIBED_FIELDS.has(name),
-      ),
-    )
-    return [...parts, ...(summarizeSnapshot(rest) ?? formatFields(rest))].join(', ')
-  }
-  return parts.join(', ')
+  const others = withoutEnvelope(rest)
+  return [...parts, ...(summarizeSnapshot(others) ?? formatFields(others))].join(', ')
 }
 
 /** An operator's request, or the response. Its body is in the details. */
@@ -205,16 +179,19 @@ function fieldText(value: unknown): string {
 function summarizeEntries(
   entries: readonly Partial<LoggedEntry>[],
   changeAt?: MembershipChangeLookup,
+  firstIndex = 0,
 ): string {
   const shown: string[] = []
   let totalLength = 0
-  const listed = entries.slice(0, MAX_COMMANDS)
+  const listed = entries
+    .slice(0, MAX_COMMANDS)
+    .map((entry, i) => ({ index: firstIndex + i, ...entry }))
   const isText = ({ command }: Partial<LoggedEntry>) =>
     typeof command === 'string' && !isOperation(command)
   // Beside our own words, a command such as 3 would read as part of them.
   const isMixed = !listed.every(isText)
   for (const entry of listed) {
-    const bare = entryText(entry, changeAt)
+    const bare = configurationText(entry, changeAt) ?? entryCommandText(entry.command)
     const text = isMixed && isText(entry) && !entry.configuration ? `“${bare}”` : bare
     totalLength += text.length
     if (shown.length > 0 && totalLength > MAX_COMMANDS_LENGTH) break
@@ -224,22 +201,13 @@ function summarizeEntries(
   return `+${entries.length} [${shown.join('; ')}]`
 }
 
-function entryText(
-  entry: Partial<LoggedEntry>,
-  changeAt?: MembershipChangeLookup,
-): string {
-  return configurationText(entry, changeAt) ?? entryCommandText(entry.command)
-}
-
 /** Describes a configuration entry by its change or its members; null for a command. */
 export function configurationText(
   entry: Partial<LoggedEntry>,
   changeAt?: MembershipChangeLookup,
 ): string | null {
-  const configuration = entryConfiguration(entry)
-  if (!configuration) return null
-  const change = changeAt?.(entry.index ?? 0, entry.term ?? 0)
-  return change || describeMembers(configuration.members.map(({ id }) => id))
+  const ids = entryMembers(entry)
+  return ids && (changeAt?.(entry.index ?? 0, entry.term ?? 0) || describeMembers(ids))
 }
 
 /** Why a message was lost. */

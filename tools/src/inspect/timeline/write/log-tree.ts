@@ -1,9 +1,9 @@
 import { isOperation } from '../../../base/testlog/command.ts'
 import {
-  describeMembershipChange,
-  entryConfiguration,
+  describeMembers,
+  entryMembers,
+  memberChanges,
 } from '../../../base/testlog/entry.ts'
-import type { LoggedConfiguration } from '../../../base/testlog/event.ts'
 import type { LoggedEntry } from '../../logs/shared/event.ts'
 import {
   ENTRY_KINDS,
@@ -54,8 +54,8 @@ export class LogTree {
     let node = this.before(head, first.index)
     for (const entry of entries) {
       const { index, term, command } = entry
-      const configuration = entryConfiguration(entry)
-      if (configuration) node = this.ensureConfiguration(node, entry, configuration)
+      const ids = entryMembers(entry)
+      if (ids) node = this.ensureConfiguration(node, entry, ids)
       else {
         const kind =
           command === null ? 'no-op' : isOperation(command) ? 'operation' : 'text'
@@ -68,25 +68,15 @@ export class LogTree {
   private ensureConfiguration(
     parent: number,
     { index, term }: LoggedEntry,
-    configuration: LoggedConfiguration,
+    ids: readonly number[],
   ): number {
     const before = this.membersAt(parent)
-    const text = describeMembershipChange(configuration, before)
+    const text = describeMembers(ids, before)
     const node = this.ensureChild(parent, index, term, text, 'configuration')
     if (this.members.has(node)) return node
-    const ids = configuration.members.map(({ id }) => id)
     this.members.set(node, ids)
-    const added = ids.filter((id) => before && !before.includes(id))
-    const [server, ...more] = [
-      ...added,
-      ...(before ?? []).filter((id) => !ids.includes(id)),
-    ]
-    if (server !== undefined && more.length === 0)
-      this.membershipChanges.push({
-        node,
-        verb: added.length > 0 ? 'add' : 'remove',
-        server,
-      })
+    const [change, ...more] = memberChanges(ids, before)
+    if (change && more.length === 0) this.membershipChanges.push({ node, ...change })
     return node
   }
 

@@ -1,4 +1,4 @@
-import { isHeartbeat } from '../../../base/testlog/rpc.ts'
+import { isHeartbeat, isRejection, MAX_TURN_MS } from '../../../base/testlog/rpc.ts'
 import type { Rpc, RunEvent } from '../../logs/shared/event.ts'
 import { StringTable } from './columns.ts'
 
@@ -11,8 +11,6 @@ const CHANGES: ReadonlySet<string> = new Set([
   ...['role', 'vote', 'persist', 'progress', 'snapshot'],
   ...['append', 'truncate', 'commit', 'apply'],
 ])
-/** Nothing in the log ends a reply's turn. In virtual time, it takes no time at all. */
-const MAX_TURN_MS = 2
 
 /** A message that a server is handling. */
 interface Turn {
@@ -76,8 +74,4 @@ export class RpcTracker {
   methodOf(rpc: Rpc | undefined): number {
     return rpc ? this.methods.add(rpc.method) : NO_RPC
   }
-}
-
-function isRejection({ kind, args }: Rpc): boolean {
-  return kind === 'reply' && args.success === false
 }

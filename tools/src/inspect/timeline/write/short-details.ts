@@ -6,8 +6,10 @@
 import {
   describeOperation,
   operationIn,
+  operationName,
   parseOperation,
 } from '../../../base/testlog/command.ts'
+import { formatPosition } from '../../../base/testlog/entry.ts'
 import { eventSpecificFields } from '../../../base/testlog/event.ts'
 import type { AnsweredRequest } from '../../../base/testlog/requests.ts'
 import { isHeartbeat, rpcFamily } from '../../../base/testlog/rpc.ts'
@@ -61,10 +63,9 @@ export function shortDetail(
 /** Adds which request a reply answers, and where the follower says that they conflict. */
 function replyDetail({ args }: Rpc, detail: string, request?: AnsweredRequest): string {
   const { success, conflictIndex, conflictTerm } = args
-  const term = conflictTerm ? `@t${stringifyValue(conflictTerm)}` : ''
   const hint =
     success === false && conflictIndex
-      ? `conflict ${stringifyValue(conflictIndex)}${term}`
+      ? `conflict ${formatPosition(conflictIndex, conflictTerm || undefined)}`
       : ''
   // Both have to fit, and only the preceding entry explains a conflict.
   const isCheck = hint !== '' && request?.prevLogIndex !== undefined
@@ -104,8 +105,7 @@ function factsOf(
   const { lastLogIndex, lastLogTerm, lastIncludedIndex, installed, received } = rpc.args
   const first = typeof prevLogIndex === 'number' ? prevLogIndex + 1 : 0
   // The follower's answer depends on this entry. It goes first, so that it is never cut.
-  const term = prevLogTerm === undefined ? '' : `@t${stringifyValue(prevLogTerm)}`
-  const after = `after ${first - 1}${term}`
+  const after = `after ${formatPosition(first - 1, prevLogTerm)}`
   if (isHeartbeat(rpc)) {
     const commit = leaderCommit ? `commit ${stringifyValue(leaderCommit)}` : ''
     return [[first > 1 && after, commit].filter(Boolean).join(', ')]
@@ -115,7 +115,7 @@ function factsOf(
     return [first === 0 ? command : `${after}: ${command}`]
   }
   if (lastLogIndex) {
-    const last = `${stringifyValue(lastLogIndex)}@t${stringifyValue(lastLogTerm)}`
+    const last = formatPosition(lastLogIndex, lastLogTerm)
     return [`last entry ${last}`, `last ${last}`]
   }
   if (lastIncludedIndex !== undefined)
@@ -150,8 +150,7 @@ function commandDetail(command: unknown): string {
 
 /** Leaves out a long value. */
 function operationDetail(operation: Record<string, unknown>): string {
-  const { op, key, prefix } = operation
-  return ifItFits(describeOperation(operation)) || describeOperation({ op, key, prefix })
+  return ifItFits(describeOperation(operation)) || operationName(operation)
 }
 
 function ifItFits(text: string, length = MAX_DETAIL_LENGTH): string {
