@@ -1,26 +1,81 @@
 import { describeRate } from '../../../base/testlog/command.ts'
 import type { Fault } from './event.ts'
 
-/** Maps each recovery event to the kind of fault it ends on the same target. */
-const ENDED_KINDS: ReadonlyMap<string, string> = new Map([
-  ['reconnect', 'disconnect'],
-  ['restart', 'crash'],
-  ['resume', 'pause'],
-  ['keep-calls', 'drop-calls'],
-  ['mend', 'cut'],
-  ['reliable', 'unreliable'],
-  ['fast-link', 'slow-link'],
-  ['fast-machine', 'slow-machine'],
-  ['fast-disk', 'slow-disk'],
-  ['empty-disk', 'full-disk'],
-  ['put-cable', 'pull-cable'],
-  ['good-cable', 'narrow-cable'],
-])
+/** The labels of a fault's start and end markers. */
+export type FaultLabels = readonly [begins: string, ends: string]
+
+/** A kind of fault, the kind of event that ends it, and the labels of their markers. */
+type FaultKind = readonly [
+  kind: string,
+  endedBy: string | null,
+  begins?: string,
+  ends?: string,
+]
+
+const KINDS: readonly FaultKind[] = [
+  ['disconnect', 'reconnect', 'isolated', 'reconnected'],
+  ['crash', 'restart', 'crashes', 'restarts'],
+  ['pause', 'resume', 'pauses', 'resumes'],
+  ['drop-calls', 'keep-calls', 'requests lost', 'requests resume'],
+  ['cut', 'mend', 'no link', 'link'],
+  ['unreliable', 'reliable', 'unreliable', 'reliable'],
+  ['slow-link', 'fast-link', 'slow link', 'fast link'],
+  ['slow-machine', 'fast-machine', 'slow machine', 'fast machine'],
+  ['slow-disk', 'fast-disk', 'slow disk', 'fast disk'],
+  ['full-disk', 'empty-disk'],
+  ['pull-cable', 'put-cable', 'network down', 'network up'],
+  ['narrow-cable', 'good-cable', 'bandwidth limited', 'network restored'],
+  [
+    'unruly-cable',
+    'good-cable',
+    'packets delayed, duplicated and reordered',
+    'network restored',
+  ],
+  // These are instantaneous, so nothing ends them.
+  ['heal', null, 'healed'],
+  ['add-server', null, 'asked to join'],
+  ['remove-server', null, 'asked to leave'],
+  ['removed', null, 'removed'],
+  ['transfer', null, 'asked to lead'],
+  ['restore', null, 'new cluster'],
+]
+
+function findKind(name: string): FaultKind {
+  return KINDS.find(([kind]) => kind === name) ?? [name, null]
+}
 
 /** The kind of fault that this event ends, or null if it starts one. */
 export function kindEndedBy({ kind, rate, over }: Fault): string | null {
   const marksEnd = over === true || (kind === 'clock' && rate === 1)
-  return ENDED_KINDS.get(kind) ?? (marksEnd ? kind : null)
+  return KINDS.find(([, endedBy]) => endedBy === kind)?.[0] ?? (marksEnd ? kind : null)
+}
+
+/** Whether an event ends or replaces a fault that is in effect. */
+export function endsFault(event: Fault, active: Fault): boolean {
+  const { kind } = event
+  if (kind === 'heal') return active.kind === 'partition' || active.kind === 'cut'
+  if (!isSameTarget(event, active)) return false
+  const [, endedBy] = findKind(active.kind)
+  if (kind === endedBy || kindEndedBy(event) === active.kind) return true
+  // A crash also ends a pause, because the paused process is gone.
+  if (kind === 'crash') return active.kind === 'pause'
+  return kind === active.kind && (kind === 'partition' || kind === 'clock')
+}
+
+export function isSameTarget(a: Fault, b: Fault): boolean {
+  return a.peer === b.peer && a.from === b.from && a.to === b.to
+}
+
+/** @param link names the link that the fault affects, if any, such as " to 2". */
+export function faultLabels(
+  { kind, after, rate, label }: Fault,
+  link: string,
+): FaultLabels {
+  if (kind === 'clock') return [`clock × ${describeRate(rate)}`, 'clock × 1']
+  const [, , begins, ends = begins] = findKind(kind)
+  if (!begins || !ends) return [label ?? kind + link, `${kind}${link} ends`]
+  if (kind === 'crash') return [label ?? begins, ends]
+  return [`${begins}${link}${after ? ` after ${after}` : ''}`, ends + link]
 }
 
 /** By kind of fault: what it does to one server, and to several if the words differ. */

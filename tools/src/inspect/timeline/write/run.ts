@@ -574,8 +574,7 @@ export class RunBuilder {
       const lane = lanes.findIndex(
         ({ lane }) => lane.kind === 'server' && lane.id === place,
       )
-      const { kind, label, endLabel, fromRow, toRow } = span
-      return { lane: Math.max(lane, 0), kind, label, endLabel, fromRow, toRow }
+      return { lane: Math.max(lane, 0), ...span }
     })
   }
 

@@ -1,6 +1,11 @@
 /** Which of a test's faults stood between two servers, and when. */
 import type { Fault } from '../../shared/event.ts'
-import { describeFault, kindEndedBy } from '../../shared/fault-kinds.ts'
+import {
+  describeFault,
+  endsFault,
+  isSameTarget,
+  kindEndedBy,
+} from '../../shared/fault-kinds.ts'
 import type { Cause } from './explainer.ts'
 
 /** Older faults are forgotten, which bounds the work per election. */
@@ -93,19 +98,6 @@ export class InjectedFaults {
       ({ end }) => end === Infinity,
     )
   }
-}
-
-function isSameTarget(a: Fault, b: Fault): boolean {
-  return a.peer === b.peer && a.from === b.from && a.to === b.to
-}
-
-function endsFault(fault: Fault, existing: Fault): boolean {
-  const { kind } = fault
-  if (kind === 'heal') return existing.kind === 'partition' || existing.kind === 'cut'
-  if (!isSameTarget(fault, existing)) return false
-  if (kind === 'crash') return existing.kind === 'pause'
-  const isReplaced = kind === 'partition' || kind === 'clock'
-  return existing.kind === (isReplaced ? kind : kindEndedBy(fault))
 }
 
 function affects(fault: Fault, from: number, to: number): boolean {
