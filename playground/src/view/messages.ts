@@ -1,7 +1,7 @@
 /** Draws the messages in flight, and the legend that explains their shapes. */
 import type { Rpc } from 'tools/testlog/event'
 import { entryCount, rpcFamily } from 'tools/testlog/rpc'
-import { h } from 'tools/timeline/page/dom'
+import { h, setAttributes, svg } from 'tools/timeline/page/dom'
 import type { Part } from '../sim/part.ts'
 import { isClientRpc } from '../sim/significance.ts'
 import {
@@ -13,7 +13,7 @@ import {
 } from '../sim/traffic.ts'
 import { describeMessage } from './format.ts'
 import { type Lane, partOfLane } from './geometry.ts'
-import { makeButton, setAttributes, svg } from './svg.ts'
+import { makeButton } from './svg.ts'
 
 interface MessageStyle {
   readonly classes: string

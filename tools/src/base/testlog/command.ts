@@ -1,5 +1,7 @@
 /** Writes commands as people would, for the terminal, the timeline and the playground. */
+
 import type { TestLogLine } from './event.ts'
+import { parseJsonObject } from './json.ts'
 
 const OPERATION_PREFIX = '{"op":'
 /** Longer text is cut off wherever it is shown, so quoting all of it is wasted work. */
@@ -36,13 +38,8 @@ export function isOperation(command: unknown): command is string {
 
 /** The fields of a key/value command; null for any other command. */
 export function parseOperation(command: unknown): Record<string, unknown> | null {
-  if (!isOperation(command)) return null
-  try {
-    const fields = JSON.parse(command)
-    return typeof fields.op === 'string' ? fields : null
-  } catch {
-    return null
-  }
+  const fields = isOperation(command) ? parseJsonObject(command) : null
+  return typeof fields?.op === 'string' ? fields : null
 }
 
 /** Any other field is one that a reader has added. */

@@ -1,4 +1,5 @@
 /** Prints a test log in the terminal: what changed, with the routine folded away. */
+
 import {
   colorize,
   fitToTerminal,
@@ -9,6 +10,7 @@ import { describeCommand } from '../../base/testlog/command.ts'
 import { addedDetails } from '../../base/testlog/details.ts'
 import { describeMembers, entryMembers } from '../../base/testlog/entry.ts'
 import { isKnownEvent, type State, type TestLogLine } from '../../base/testlog/event.ts'
+import { parseJsonObject } from '../../base/testlog/json.ts'
 import { prettyLine, STEP_COLUMN } from '../../base/testlog/pretty.ts'
 import { type AnsweredRequest, RequestIndex } from '../../base/testlog/requests.ts'
 import { instanceLabel, isTestSource, stepOf } from '../../base/testlog/step.ts'
@@ -52,8 +54,8 @@ export class LogPrinter {
   }
 
   add(text: string): void {
-    const line = parseOrNull(text)
-    if (!line) {
+    const line = parseJsonObject(text)
+    if (!isLine(line)) {
       // An unrecognized line may be just what the user is looking for.
       this.flush()
       this.output(text, this.heading, true)
@@ -270,15 +272,6 @@ function mergeApplies(lines: readonly TestLogLine[]): readonly TestLogLine[] {
   if (commands.splice(MAX_LISTED_COMMANDS).length > 0) commands.push('…')
   const msg = `applies entries ${first.index}–${last.index}: ${commands.join(', ')}`
   return [{ ...last, command: undefined, msg }]
-}
-
-function parseOrNull(text: string): TestLogLine | null {
-  try {
-    const value: unknown = JSON.parse(text)
-    return isLine(value) ? value : null
-  } catch {
-    return null
-  }
 }
 
 /** Unfinished code can log anything, so check the fields that we read. */

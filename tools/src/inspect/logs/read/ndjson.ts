@@ -1,5 +1,6 @@
 import { MAX_LINE_BYTES, OVERSIZED_LINE } from '../../../base/cli/lines.ts'
 import { isKnownEvent } from '../../../base/testlog/event.ts'
+import { parseJsonObject } from '../../../base/testlog/json.ts'
 import type { LoggedEntry, Role, RunEvent } from '../shared/event.ts'
 import { ROLES } from '../shared/run.ts'
 import { readEvidence } from './evidence.ts'
@@ -47,11 +48,7 @@ export function invalidEventReason(line: Buffer): string | null {
 /** Parses a line as a JSON object, or returns null. */
 export function parseObject(line: Buffer, decoded?: string): Fields | null {
   if (line[0] !== OPENING_BRACE || isTooDeep(line)) return null
-  try {
-    return JSON.parse(decoded ?? line.toString('utf8')) as Fields
-  } catch {
-    return null
-  }
+  return parseJsonObject(decoded ?? line.toString('utf8'))
 }
 
 export function parseJsonText(text: string): Fields | null {

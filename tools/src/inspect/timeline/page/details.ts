@@ -1,3 +1,4 @@
+import { parseJsonObject } from '../../../base/testlog/json.ts'
 import { escapeControlChars, shorten } from '../../logs/shared/text.ts'
 import { FLAG } from '../page-format.ts'
 import { button, h } from './dom.ts'
@@ -74,8 +75,7 @@ function omittedFields(timeline: Timeline, row: number): readonly string[] {
 const MAX_FIELDS = 500
 
 function fieldTable(line: string, omitted: readonly string[]): HTMLElement {
-  const fields = parseFields(line)
-  const rows = Object.entries(fields)
+  const rows = Object.entries(parseJsonObject(line) ?? { line })
     .filter(([name]) => !omitted.includes(name))
     .slice(0, MAX_FIELDS)
     .map(([name, value]) => fieldRow(name, value))
@@ -95,15 +95,6 @@ function renderValue(name: string, value: unknown): (Node | string)[] {
   return name === 'error' && typeof stack === 'string'
     ? expandableText(stack)
     : expandableValue(value)
-}
-
-function parseFields(line: string): Record<string, unknown> {
-  try {
-    const value: unknown = JSON.parse(line)
-    return typeof value === 'object' && value !== null ? { ...value } : { line }
-  } catch {
-    return { line }
-  }
 }
 
 /** What the event changed in its server's state, if anything. */
@@ -204,7 +195,7 @@ function rpcStep(
   })
   const args = h('code', {})
   void actions.line(row).then((line) => {
-    const { rpc } = parseFields(line) as { rpc?: { args?: unknown } }
+    const rpc = parseJsonObject(line)?.rpc as { args?: unknown } | undefined
     if (rpc?.args !== undefined) args.replaceChildren(...renderArgs(rpc.args))
     else args.textContent = escapeControlChars(shorten(line, 300))
   })

@@ -37,3 +37,23 @@ export function button(
 ): HTMLButtonElement {
   return listen(h('button', { type: 'button', ...attributes }, label), { onclick })
 }
+
+/** Creates an SVG element. Strings become text nodes. */
+export function svg<K extends keyof SVGElementTagNameMap>(
+  tag: K,
+  attributes: Attributes = {},
+  ...children: (Node | string)[]
+): SVGElementTagNameMap[K] {
+  const element = document.createElementNS('http://www.w3.org/2000/svg', tag)
+  setAttributes(element, attributes)
+  element.append(...children)
+  return element
+}
+
+/** Skips unchanged attributes, since little changes from frame to frame. */
+export function setAttributes(element: Element, attributes: Attributes): void {
+  for (const [name, value] of Object.entries(attributes)) {
+    const text = String(value)
+    if (element.getAttribute(name) !== text) element.setAttribute(name, text)
+  }
+}

@@ -3,6 +3,7 @@
  */
 
 import type { Role, Rpc, State } from '../../../base/testlog/event.ts'
+import { parseJsonObject } from '../../../base/testlog/json.ts'
 import {
   getPaperRule,
   type PaperRule,
@@ -62,7 +63,8 @@ export interface RawEventFields {
  * contain anything.
  */
 export function parseEventFields(line: string): RawEventFields {
-  const fields = asObject(tryParseJson(line)) ?? {}
+  // The Go original logs plain text.
+  const fields = parseJsonObject(line) ?? {}
   const args = asObject(asObject(fields.rpc)?.args)
   const { entries, snapshot, invariant, ignored, outcome } = fields
   return {
@@ -74,15 +76,6 @@ export function parseEventFields(line: string): RawEventFields {
     ...(Array.isArray(entries) && { entries }),
     ...(asObject(snapshot) && { snapshot }),
     ...(asObject(fields.state) && { state: fields.state as State }),
-  }
-}
-
-function tryParseJson(line: string): unknown {
-  try {
-    return JSON.parse(line)
-  } catch {
-    // The Go original logs plain text.
-    return null
   }
 }
 

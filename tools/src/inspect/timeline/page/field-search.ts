@@ -1,4 +1,5 @@
 /** Searches for a field's value, as in `leaderCommit:4`, in JSON and in text lines. */
+import { parseJsonObject } from '../../../base/testlog/json.ts'
 import { markMatches, searchable } from './string-table.ts'
 
 const QUERY = /^"?(\w[\w.-]*)"?[:=]\s*(\S.*)?$/
@@ -34,7 +35,7 @@ export function markFields(
     hasField.test(line) &&
     (name === path ||
       hasPath.test(line) ||
-      flatten(parseJson(line)).some((field) => hasPath.test(field)))
+      flatten(parseJsonObject(line)).some((field) => hasPath.test(field)))
   markMatches(haystack, lengths, name, found, first, accepts)
 }
 
@@ -79,12 +80,4 @@ function flatten(value: unknown, path = ''): string[] {
       flatten(inner, Array.isArray(value) ? path : `${path}.${key}`),
     ),
   )
-}
-
-function parseJson(line: string): unknown {
-  try {
-    return JSON.parse(line)
-  } catch {
-    return null
-  }
 }

@@ -1,6 +1,6 @@
 /** Draws a history: the client operations, and a linearization that explains them. */
 import type { HistoryPicture, OperationBar } from '../../histories/picture.ts'
-import { h, listen } from './dom.ts'
+import { h, listen, svg } from './dom.ts'
 import { type HistoryLayout, layOutHistory } from './history-layout.ts'
 
 /** In px, as in history.css. */
@@ -180,29 +180,29 @@ export class HistoryPage {
   private orderLine(): SVGElement {
     const { steps, bars } = this.picture
     const { points, width } = this.layout
-    const svg = svgElement('svg', { class: 'order-line', 'aria-hidden': 'true', width })
+    const drawing = svg('svg', { class: 'order-line', 'aria-hidden': 'true', width })
     const yOf = (bar: number) =>
       STATES_HEIGHT + (bars[bar]?.lane ?? 0) * LANE_HEIGHT + POINT_Y
     const path = steps.map(({ bar }, step) => `${points[step]},${yOf(bar)}`)
-    svg.append(svgElement('polyline', { points: path.join(' ') }))
+    drawing.append(svg('polyline', { points: path.join(' ') }))
     for (const [i, bar] of this.deadEnds.entries()) {
       const [x = 0, y] = [this.layout.deadEnds[i], yOf(bar)]
       const [from = `${x},${y}`] = path.slice(-1)
-      svg.append(
-        svgElement('polyline', { class: 'dead-end', points: `${from} ${x},${y}` }),
-        svgElement('path', { class: 'dead-end', d: crossAt(x, y) }),
+      drawing.append(
+        svg('polyline', { class: 'dead-end', points: `${from} ${x},${y}` }),
+        svg('path', { class: 'dead-end', d: crossAt(x, y) }),
       )
     }
     for (const [step, { bar, number }] of steps.entries()) {
       const [x, y] = [points[step] ?? 0, yOf(bar)]
-      const label = svgElement('text', { x, y: y + 4 })
+      const label = svg('text', { x, y: y + 4 })
       label.textContent = `${number}`
       const half = Math.max(POINT_RADIUS, 3.5 * label.textContent.length + 4)
       const position = { x: x - half, y: y - POINT_RADIUS, rx: POINT_RADIUS }
       const size = { width: 2 * half, height: 2 * POINT_RADIUS }
-      svg.append(svgElement('rect', { ...position, ...size }), label)
+      drawing.append(svg('rect', { ...position, ...size }), label)
     }
-    return svg
+    return drawing
   }
 
   private orderList(): HTMLElement {
@@ -364,15 +364,4 @@ function stripes(count: number): HTMLElement[] {
 
 function crossAt(x: number, y: number): string {
   return `M ${x - 6} ${y - 6} l 12 12 M ${x + 6} ${y - 6} l -12 12`
-}
-
-function svgElement(
-  name: string,
-  attributes: Readonly<Record<string, string | number>>,
-): SVGElement {
-  const element = document.createElementNS('http://www.w3.org/2000/svg', name)
-  for (const [key, value] of Object.entries(attributes)) {
-    element.setAttribute(key, `${value}`)
-  }
-  return element
 }

@@ -41,11 +41,26 @@ const SCROLL_KEYS: ReadonlySet<string> = new Set([
 ])
 
 /** How far each key moves in a list. */
-export const KEY_STEPS: Readonly<Record<string, number>> = {
+const KEY_STEPS: Readonly<Record<string, number>> = {
   ArrowDown: 1,
   ArrowUp: -1,
   PageDown: 10,
   PageUp: -10,
   Home: Number.NEGATIVE_INFINITY,
   End: Number.POSITIVE_INFINITY,
+}
+
+/** Handles the keys that move within an element, and keeps them from the shortcuts. */
+export function listenToSteps(
+  element: HTMLElement,
+  move: (step: number, target: HTMLElement) => void,
+  steps = KEY_STEPS,
+): void {
+  element.addEventListener('keydown', (event) => {
+    const step = steps[event.key]
+    if (step === undefined) return
+    event.preventDefault()
+    event.stopPropagation()
+    move(step, event.target as HTMLElement)
+  })
 }

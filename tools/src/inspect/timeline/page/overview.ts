@@ -1,5 +1,6 @@
 import { ROLES } from '../../logs/shared/run.ts'
 import { h, listen } from './dom.ts'
+import { listenToSteps } from './keys.ts'
 import { abbreviate, durationText, formatCount, laneLabel, roleName } from './labels.ts'
 import { MOMENT_ICONS, type MomentKind } from './narrative/moments.ts'
 import { storyOf } from './story.ts'
@@ -198,16 +199,13 @@ export class Overview {
       Home: Number.NEGATIVE_INFINITY,
       End: Number.POSITIVE_INFINITY,
     }
-    this.strip.addEventListener('keydown', (event) => {
-      const step = steps[event.key]
-      if (step === undefined) return
-      event.preventDefault()
-      event.stopPropagation()
+    const move = (step: number) => {
       const { rows } = this.timeline
       const offset = Math.sign(step) * Math.max(1, Math.abs(step) * rows)
       const row = Math.round(this.visibleRows[0] + offset)
       this.actions.goTo(Math.min(rows - 1, Math.max(0, row)))
-    })
+    }
+    listenToSteps(this.strip, move, steps)
   }
 
   /** ResizeObserver also fires for the initial size, which is already drawn. */

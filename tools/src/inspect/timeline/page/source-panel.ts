@@ -2,7 +2,7 @@ import type { Excerpt, TestSource } from '../../../base/testlog/step.ts'
 import { escapeControlChars } from '../../logs/shared/text.ts'
 import { button, h, listen } from './dom.ts'
 import { coversLine, runningStep } from './facts/steps.ts'
-import { KEY_STEPS } from './keys.ts'
+import { listenToSteps } from './keys.ts'
 import type { Timeline } from './timeline.ts'
 
 /** Far longer than any test. */
@@ -35,7 +35,7 @@ export class SourcePanel {
       h('kbd', { 'aria-hidden': 'true' }, 'o'),
     )
     this.code.append(...source.excerpts.map((excerpt) => this.renderExcerpt(excerpt)))
-    listen(this.code, { onkeydown: (event) => this.onKey(event) })
+    listenToSteps(this.code, (step, from) => this.moveFocus(step, from))
     this.element = h(
       'section',
       { class: 'test-source', 'aria-label': 'Source of the test' },
@@ -114,14 +114,10 @@ export class SourcePanel {
     })
   }
 
-  private onKey(event: KeyboardEvent): void {
-    const offset = KEY_STEPS[event.key]
-    if (offset === undefined) return
-    event.preventDefault()
-    event.stopPropagation()
+  private moveFocus(offset: number, from: HTMLElement): void {
     if (!this.isOpen) this.setOpen(true)
     const links = [...this.links.values()]
-    const at = links.indexOf(event.target as HTMLElement) + offset
+    const at = links.indexOf(from) + offset
     links[Math.max(0, Math.min(links.length - 1, at))]?.focus()
   }
 }

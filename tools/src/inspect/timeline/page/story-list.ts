@@ -1,7 +1,7 @@
 import { formatRange } from '../../../base/testlog/text.ts'
 import { escapeControlChars, shorten } from '../../logs/shared/text.ts'
 import { button, h, listen } from './dom.ts'
-import { KEY_STEPS } from './keys.ts'
+import { listenToSteps } from './keys.ts'
 import { formatCount } from './labels.ts'
 import { MOMENT_ICONS, type Moment } from './narrative/moments.ts'
 import { floorIndex, type Timeline } from './timeline.ts'
@@ -30,7 +30,7 @@ export class StoryList {
     this.moments = moments
     this.select = select
     this.rows = moments.map(({ row }) => row)
-    listen(this.element, { onkeydown: (event) => this.onKey(event) })
+    listenToSteps(this.element, (step) => this.moveTo(this.cursor + step)?.focus())
   }
 
   /** Highlights the latest moment at or before a row. */
@@ -74,14 +74,6 @@ export class StoryList {
       ...more(this.moments.length - to, 'later', to),
     ]
     this.element.replaceChildren(...items.map((item) => h('li', {}, item)))
-  }
-
-  private onKey(event: KeyboardEvent): void {
-    const step = KEY_STEPS[event.key]
-    if (step === undefined) return
-    event.preventDefault()
-    event.stopPropagation()
-    this.moveTo(this.cursor + step)?.focus()
   }
 }
 

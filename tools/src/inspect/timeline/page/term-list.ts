@@ -1,7 +1,7 @@
 import type { TermSummary } from '../../logs/shared/analysis.ts'
 import { escapeControlChars } from '../../logs/shared/text.ts'
 import { button, h, listen } from './dom.ts'
-import { KEY_STEPS } from './keys.ts'
+import { listenToSteps } from './keys.ts'
 import { durationText, laneName, memberName, rowText } from './labels.ts'
 import type { Timeline } from './timeline.ts'
 
@@ -38,7 +38,7 @@ export class TermList {
     listen(this.pageSelect, {
       onchange: () => this.moveTo(this.pageSelect.selectedIndex * PAGE_SIZE),
     })
-    listen(this.list, { onkeydown: (event) => this.onKey(event) })
+    listenToSteps(this.list, (step) => this.moveTo(this.cursor + step)?.focus())
     this.setTerms(allTerms)
   }
 
@@ -128,14 +128,6 @@ export class TermList {
       },
     )
     return h('p', { class: 'evidence' }, link, ' ', h('code', {}, message))
-  }
-
-  private onKey(event: KeyboardEvent): void {
-    const step = KEY_STEPS[event.key]
-    if (step === undefined) return
-    event.preventDefault()
-    event.stopPropagation()
-    this.moveTo(this.cursor + step)?.focus()
   }
 }
 

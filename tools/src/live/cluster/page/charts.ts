@@ -1,4 +1,4 @@
-import { h } from '../../../inspect/timeline/page/dom.ts'
+import { h, svg } from '../../../inspect/timeline/page/dom.ts'
 import { durationText } from '../../../inspect/timeline/page/labels.ts'
 import type { MeterSample } from '../meter.ts'
 
@@ -81,12 +81,4 @@ function renderBars(
     return height === 0 ? '' : `M${x} ${HEIGHT}v${-height}h${BAR_WIDTH - 1}v${height}z`
   })
   return svg('path', { d: path.join(''), class: className })
-}
-
-function svg(tag: string, attributes: Readonly<Record<string, string>>): SVGElement {
-  const element = document.createElementNS('http://www.w3.org/2000/svg', tag)
-  for (const [name, value] of Object.entries(attributes)) {
-    element.setAttribute(name, value)
-  }
-  return element
 }
