@@ -1,31 +1,12 @@
 /** Holding back the leader's responses leaves the client unsure, so it retries. */
+
 import { expect, test } from 'vitest'
 import type { UntimedAction } from '../src/sim/action.ts'
 import { fromHash, toHash } from '../src/sim/link.ts'
 import { loadedPart } from '../src/sim/part.ts'
 import { PlaygroundSimulation } from '../src/sim/simulation.ts'
+import { actAndWait, clusterWithLeader } from './cluster.ts'
 import './parts.ts'
-
-/** Performs an action, then advances time. */
-async function actAndWait(
-  simulation: PlaygroundSimulation,
-  action: UntimedAction,
-  ms: number,
-): Promise<void> {
-  simulation.perform({ ...action, at: simulation.now })
-  await simulation.runTo(simulation.now + ms)
-}
-
-async function clusterWithLeader(part: number): Promise<PlaygroundSimulation> {
-  const simulation = new PlaygroundSimulation(
-    { part, servers: 3, seed: 1 },
-    loadedPart(part),
-  )
-  await simulation.runTo(50)
-  await actAndWait(simulation, { do: 'timeout', server: 0 }, 500)
-  expect(simulation.leader).toBe(0)
-  return simulation
-}
 
 const appendAction: UntimedAction = { do: 'ask', what: 'append', key: 'x', value: 'b' }
 

@@ -1,39 +1,18 @@
 /** Membership changes and leadership transfer in the playground. */
+
 import { expect, test } from 'vitest'
 import type { UntimedAction } from '../src/sim/action.ts'
 import { fromHash, toHash } from '../src/sim/link.ts'
-import { loadedPart } from '../src/sim/part.ts'
 import { Playback } from '../src/sim/playback.ts'
 import { isRoutine } from '../src/sim/significance.ts'
-import { PlaygroundSimulation, type Run } from '../src/sim/simulation.ts'
+import type { Run } from '../src/sim/simulation.ts'
 import { describeEvent, serverLabels } from '../src/view/format.ts'
 import { describeWaitingChange } from '../src/view/waiting-changes.ts'
+import { actAndWait, clusterWithLeader, newSimulation } from './cluster.ts'
 import './parts.ts'
 
-function newSimulation(part = 7): PlaygroundSimulation {
-  return new PlaygroundSimulation({ part, servers: 3, seed: 1 }, loadedPart(part))
-}
-
-/** Performs an action, then advances time. */
-async function actAndWait(
-  simulation: PlaygroundSimulation,
-  action: UntimedAction,
-  ms: number,
-): Promise<void> {
-  simulation.perform({ ...action, at: simulation.now })
-  await simulation.runTo(simulation.now + ms)
-}
-
-async function clusterWithLeader(): Promise<PlaygroundSimulation> {
-  const simulation = newSimulation()
-  await simulation.runTo(50)
-  await actAndWait(simulation, { do: 'timeout', server: 0 }, 500)
-  expect(simulation.leader).toBe(0)
-  return simulation
-}
-
 test('an added server catches up and becomes a member', async () => {
-  const simulation = await clusterWithLeader()
+  const simulation = await clusterWithLeader(7)
   await actAndWait(simulation, { do: 'add' }, 10)
   expect(simulation.ids).toEqual([0, 1, 2, 3])
   expect(simulation.nonMemberStatus(3)).toBe('new')
@@ -49,7 +28,7 @@ test('an added server catches up and becomes a member', async () => {
 })
 
 test('a removed server leaves, and the cluster stays live without it', async () => {
-  const simulation = await clusterWithLeader()
+  const simulation = await clusterWithLeader(7)
   await actAndWait(simulation, { do: 'remove', server: 0 }, 3000)
   expect(simulation.members).toEqual([1, 2])
   expect(simulation.nonMemberStatus(0)).toBe('gone')
@@ -58,7 +37,7 @@ test('a removed server leaves, and the cluster stays live without it', async () 
 })
 
 test('leadership transfers to the chosen server', async () => {
-  const simulation = await clusterWithLeader()
+  const simulation = await clusterWithLeader(7)
   await actAndWait(simulation, { do: 'lead', server: 2 }, 500)
   expect(simulation.leader).toBe(2)
 })
@@ -66,7 +45,7 @@ test('leadership transfers to the chosen server', async () => {
 test.each(['crash', 'pause', 'disconnect'] as const)(
   'after a %s, a server can be removed but not made leader',
   async (fault) => {
-    const simulation = await clusterWithLeader()
+    const simulation = await clusterWithLeader(7)
     await actAndWait(simulation, { do: fault, server: 2 }, 0)
     expect(simulation.changesAt(2)).toMatchObject({ canRemove: true, canLead: false })
   },
@@ -91,7 +70,7 @@ test('a link can refer to an added server, but not to a nonexistent one', () => 
 })
 
 test('an applied configuration isn’t called a no-op', async () => {
-  const simulation = await clusterWithLeader()
+  const simulation = await clusterWithLeader(7)
   await actAndWait(simulation, { do: 'add' }, 2000)
   await actAndWait(simulation, { do: 'lead', server: 1 }, 1000)
   const applied = simulation.events.filter(

@@ -1,30 +1,11 @@
 /** Taking and installing snapshots in the playground. */
+
 import { expect, test } from 'vitest'
-import type { Action, UntimedAction } from '../src/sim/action.ts'
+import type { UntimedAction } from '../src/sim/action.ts'
 import { fromHash, toHash } from '../src/sim/link.ts'
-import { loadedPart } from '../src/sim/part.ts'
-import { PlaygroundSimulation } from '../src/sim/simulation.ts'
+import type { PlaygroundSimulation } from '../src/sim/simulation.ts'
+import { actAndWait, clusterWithLeader } from './cluster.ts'
 import './parts.ts'
-
-async function clusterWithLeader(part = 6): Promise<PlaygroundSimulation> {
-  const simulation = new PlaygroundSimulation(
-    { part, servers: 3, seed: 1 },
-    loadedPart(part),
-  )
-  await actAndWait(simulation, { do: 'timeout', server: 0 }, 300)
-  expect(simulation.leader).toBe(0)
-  return simulation
-}
-
-/** Performs an action, then advances time. */
-async function actAndWait(
-  simulation: PlaygroundSimulation,
-  action: UntimedAction,
-  ms: number,
-): Promise<void> {
-  simulation.perform({ ...action, at: simulation.now } as Action)
-  await simulation.runTo(simulation.now + ms)
-}
 
 const put = (key: string): UntimedAction => ({ do: 'ask', what: 'put', key, value: '1' })
 
@@ -33,7 +14,7 @@ function logMessages({ events }: PlaygroundSimulation): string[] {
 }
 
 test('a server takes a snapshot on request', async () => {
-  const simulation = await clusterWithLeader()
+  const simulation = await clusterWithLeader(6)
   await actAndWait(simulation, put('x'), 1_000)
   expect(simulation.canTakeSnapshot(0)).toBe(true)
   const { lastApplied } = simulation.view(0)
@@ -47,7 +28,7 @@ test('a server takes a snapshot on request', async () => {
 })
 
 test('a snapshot needs a running server and newly applied entries', async () => {
-  const simulation = await clusterWithLeader()
+  const simulation = await clusterWithLeader(6)
   await actAndWait(simulation, put('x'), 1_000)
   await actAndWait(simulation, { do: 'snapshot', server: 0 }, 100)
   expect(simulation.canTakeSnapshot(0)).toBe(false)
@@ -70,7 +51,7 @@ test('the snapshot action does nothing in parts without snapshots', async () => 
 })
 
 test('a reconnected follower installs the leader’s snapshot', async () => {
-  const simulation = await clusterWithLeader()
+  const simulation = await clusterWithLeader(6)
   await actAndWait(simulation, { do: 'disconnect', server: 2 }, 10)
   for (let i = 0; i < 8; i += 1) await actAndWait(simulation, put(`key-${i}`), 400)
   await actAndWait(simulation, { do: 'snapshot', server: 0 }, 500)
