@@ -3,9 +3,9 @@ import { describeViolation } from '../../../base/testlog/invariants.ts'
 import { rpcFamily } from '../../../base/testlog/rpc.ts'
 import { FLAG } from '../page-format.ts'
 import { milestonesOf } from './facts/milestones.ts'
+import { addElections } from './narrative/election-moments.ts'
+import { addMilestone } from './narrative/milestone-moments.ts'
 import { type Moment, MomentList } from './narrative/moments.ts'
-import { addElections } from './narrative/story-elections.ts'
-import { addMilestone } from './narrative/story-milestones.ts'
 import { EVENT, floorIndex, type Timeline } from './timeline.ts'
 
 /** Logs and links give times in whole microseconds. */
