@@ -179,13 +179,13 @@ function fieldText(value: unknown): string {
 function summarizeEntries(
   entries: readonly Partial<LoggedEntry>[],
   changeAt?: MembershipChangeLookup,
-  firstIndex = 0,
+  firstIndex = entries[0]?.index ?? 0,
 ): string {
   const shown: string[] = []
   let totalLength = 0
   const listed = entries
     .slice(0, MAX_COMMANDS)
-    .map((entry, i) => ({ index: firstIndex + i, ...entry }))
+    .map((entry, i) => ({ ...entry, index: firstIndex + i }))
   const isText = ({ command }: Partial<LoggedEntry>) =>
     typeof command === 'string' && !isOperation(command)
   // Beside our own words, a command such as 3 would read as part of them.
