@@ -25,7 +25,7 @@ export async function findRun(
   timeoutMs: number,
 ): Promise<{ readonly invariant: string; readonly link: string } | null> {
   if (NONDETERMINISTIC_BUGS.includes(bug.name)) return null
-  const part = withLab(Number(bug.part.slice('part'.length)), lab)
+  const part = withAdapter(Number(bug.part.slice('part'.length)), lab)
   const deadline = performance.now() + timeoutMs
   for (let seed = 1; performance.now() < deadline; seed += 1) {
     const generated = await generateRun(bug, part, seed)
@@ -44,7 +44,7 @@ export async function invariantViolatedBy(
 ): Promise<string | null> {
   const target = fromHash(link)
   if (!target || !('recording' in target)) return null
-  const part = withLab(target.recording.part, lab)
+  const part = withAdapter(target.recording.part, lab)
   const invariant = await findViolation(part, target.recording)
   if (invariant === null) return null
   const playback = new Playback(target.recording, part)
@@ -54,7 +54,7 @@ export async function invariantViolatedBy(
   throw new Error(`it fails at ${violatedAt} ms, but playback stops at ${playback.time}`)
 }
 
-function withLab(partNumber: number, lab: Part['lab']): Part {
+function withAdapter(partNumber: number, lab: Part['lab']): Part {
   return { ...loadedPart(partNumber), lab, variantLabel: 'with the bug' }
 }
 

@@ -32,7 +32,7 @@ test('a client retries when responses are held back, and the append applies once
   expect(simulation.heldResponses).toBeNull()
   expect(simulation.requests.at(-1)?.outcome).toBe('done')
   await actAndWait(simulation, { do: 'ask', what: 'get', key: 'x', value: '' }, 500)
-  expect(simulation.requests.at(-1)?.answer).toMatchObject({ value: 'ab' })
+  expect(simulation.requests.at(-1)?.response).toMatchObject({ value: 'ab' })
 })
 
 test('part 4’s client does not retry, and the outcome is unknown', async () => {
@@ -72,8 +72,12 @@ test('a stale read returns what that server has applied', async () => {
     400,
   )
   const [, stale, fresh] = simulation.requests
-  expect(stale).toMatchObject({ stale: true, outcome: 'done', answer: { value: null } })
-  expect(fresh).toMatchObject({ outcome: 'done', answer: { value: 'a' } })
+  expect(stale).toMatchObject({
+    stale: true,
+    outcome: 'done',
+    response: { value: null },
+  })
+  expect(fresh).toMatchObject({ outcome: 'done', response: { value: 'a' } })
   expect(simulation.violation).toBeNull()
 })
 

@@ -293,28 +293,28 @@ test('every rule fires, and only for the expected kinds of event', {
     timeout: 'timer',
     timeoutAgain: 'timer',
     candidate: 'role Candidate',
-    askVote: 'send RequestVote request',
+    requestVote: 'send RequestVote request',
     hearVoteRequest: 'receive RequestVote request',
     vote: 'vote',
     grant: 'send RequestVote reply',
-    refuse: 'send RequestVote reply',
+    deny: 'send RequestVote reply',
     countVotes: 'receive RequestVote reply',
-    askPreVote: 'send PreVote request',
+    requestPreVote: 'send PreVote request',
     hearPreVote: 'receive PreVote request',
     wouldVote: 'send PreVote reply',
     wouldNotVote: 'send PreVote reply',
     ignorePreVote: 'note',
     ignoreCandidate: 'note',
     countPreVotes: 'receive PreVote reply',
-    handOver: 'send TimeoutNow request',
-    standAtOnce: 'receive TimeoutNow request, send TimeoutNow reply',
-    handedOver: 'receive TimeoutNow reply',
+    transferLeadership: 'send TimeoutNow request',
+    campaignAtOnce: 'receive TimeoutNow request, send TimeoutNow reply',
+    transferAccepted: 'receive TimeoutNow reply',
     leader: 'role Leader',
     heartbeat: 'send AppendEntries request',
     sendEntries: 'send AppendEntries request',
     hearLeader: 'receive AppendEntries request, send AppendEntries reply',
     acceptEntries: 'send AppendEntries reply',
-    refuseEntries: 'send AppendEntries reply',
+    rejectEntries: 'send AppendEntries reply',
     hearFollower: 'receive AppendEntries reply',
     progress: 'progress',
     hearHeartbeatReply: 'receive AppendEntries reply',
@@ -342,24 +342,24 @@ test('every rule fires, and only for the expected kinds of event', {
     haveSnapshot: 'snapshot',
     sendSnapshot: 'send InstallSnapshot request',
     hearSnapshot: 'receive InstallSnapshot request',
-    answerSnapshot: 'send InstallSnapshot reply',
+    replyToSnapshot: 'send InstallSnapshot reply',
     hearReceived: 'receive InstallSnapshot reply',
-    askReadIndex: 'send ReadIndex request',
+    requestReadIndex: 'send ReadIndex request',
     hearReadIndex: 'receive ReadIndex request',
-    answerReadIndex: 'send ReadIndex reply',
+    replyWithReadIndex: 'send ReadIndex reply',
     haveReadIndex: 'receive ReadIndex reply',
-    refuseCommand: 'submit',
-    ask: 'invoke',
+    rejectCommand: 'submit',
+    invoke: 'invoke',
     request: 'send request, receive request',
     read: 'send request, receive request',
     staleRead: 'send request, receive request',
-    answerRead: 'send reply, receive reply',
-    answerDone: 'send reply, receive reply',
-    answerNotDone: 'send reply, receive reply',
-    answerUnknown: 'send reply, receive reply',
-    toldDone: 'return',
-    toldNotDone: 'return',
-    toldUnknown: 'return',
+    respondToRead: 'send reply, receive reply',
+    respondDone: 'send reply, receive reply',
+    respondNotDone: 'send reply, receive reply',
+    respondUnknown: 'send reply, receive reply',
+    returnDone: 'return',
+    returnNotDone: 'return',
+    returnUnknown: 'return',
     broken: 'check',
   })
 })
@@ -381,8 +381,8 @@ const FUTURE_PART: Part = {
   wakeUp(args: Args): void
 }
 export class ConsensusModule {
-  private handOver(): void {
-    this.trace('handover', 'hands over', { upTo: 7 })
+  private wakePeers(): void {
+    this.trace('alarm', 'wakes its peers', { upTo: 7 })
     for (const peer of this.peers) {
       peer.wakeUp({ upTo: 7 })
     }
@@ -399,12 +399,12 @@ export class ConsensusModule {
 const [FUTURE_SOURCE = { file: '', text: '' }] = FUTURE_PART.sources
 
 test('an event with no rule is explained by its fields and the code that logs it', () => {
-  const event = { time: 0, event: 'handover', server: 1, msg: 'hands over', upTo: 7 }
+  const event = { time: 0, event: 'alarm', server: 1, msg: 'wakes its peers', upTo: 7 }
   expect(explain(event, FUTURE_PART)).toMatchObject({
-    title: 'handover',
+    title: 'alarm',
     text: 'upTo 7',
     paper: null,
-    excerpt: { symbol: 'handOver', firstLine: 5, markedLine: 6 },
+    excerpt: { symbol: 'wakePeers', firstLine: 5, markedLine: 6 },
   })
   expect(explain({ ...event, event: 'constructor' }, FUTURE_PART)).toMatchObject({
     title: 'constructor',
@@ -424,17 +424,17 @@ test('an unknown RPC is explained by its call site and its handler', () => {
   }
   const fields = 'term 2, upTo 7'
   expect([explainRpc('send', 'request'), explainRpc('receive', 'request')]).toEqual([
-    `WakeUp is sent: ${fields}, handOver`,
+    `WakeUp is sent: ${fields}, wakePeers`,
     `WakeUp arrives: ${fields}, wakeUp`,
   ])
   expect([explainRpc('send', 'reply'), explainRpc('receive', 'reply')]).toEqual([
     `The WakeUp reply is sent: ${fields}, wakeUp`,
-    `The WakeUp reply arrives: ${fields}, handOver`,
+    `The WakeUp reply arrives: ${fields}, wakePeers`,
   ])
 })
 
 test('a line that has moved to a helper is marked by the helper’s call', () => {
-  const text = FUTURE_SOURCE.text.replace('this.load(args)', 'this.handOver()')
+  const text = FUTURE_SOURCE.text.replace('this.load(args)', 'this.wakePeers()')
   const anchor = { symbol: 'wakeUp', line: 'this.trace(' }
   expect(excerptAtAnchor(anchor, [FUTURE_SOURCE])?.markedLine).toBeNull()
   expect(excerptAtAnchor(anchor, [{ ...FUTURE_SOURCE, text }])?.markedLine).toBe(13)

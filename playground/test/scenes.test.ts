@@ -153,9 +153,9 @@ test('delayed response: the append is logged twice but applied once', async () =
     expect(playback.simulation.keysAt(id)).toMatchObject([{ key: 'x', value: 'ab' }])
   }
   await at(2500)
-  const { answer, outcome } = playback.simulation.requests.at(-1) ?? {}
+  const { response, outcome } = playback.simulation.requests.at(-1) ?? {}
   expect(outcome).toBe('done')
-  expect(answer).toMatchObject({ version: 4, previous: 'a' })
+  expect(response).toMatchObject({ version: 4, previous: 'a' })
 })
 
 test.each([

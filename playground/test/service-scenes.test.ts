@@ -12,7 +12,7 @@ import './parts.ts'
 /** What the page shows. A log is its first, last and committed index. */
 function observe(run: Run) {
   const views = run.ids.map((id) => run.view(id))
-  const { f, outcome, answer } = run.requests.at(-1) ?? {}
+  const { f, outcome, response } = run.requests.at(-1) ?? {}
   return {
     roles: views.map(({ role, term }) => `${role.charAt(0)}${term}`).join(' '),
     logs: views
@@ -21,7 +21,7 @@ function observe(run: Run) {
     members: views.map(({ members }) => members?.join('')).join(' '),
     values: run.ids.map((id) => run.keysAt(id)?.[0]?.value ?? '-').join(' '),
     learner: (views[0] as { learner?: number | null }).learner,
-    request: [f, outcome ?? 'pending', answer?.value].filter(Boolean).join(' '),
+    request: [f, outcome ?? 'pending', response?.value].filter(Boolean).join(' '),
     inFlight: run.inFlight.map(({ id, lostAt }) => (lostAt ? 'lost ' : '') + id.message),
     events: run.events.map(({ server, msg }) => `${server} ${msg}`).join('\n'),
     violation: run.violation?.invariant ?? null,

@@ -44,7 +44,7 @@ test.each<[string, number, UntimedAction[], number]>([
   expect(state.run.violation?.invariant).toBe('Availability')
 })
 
-/** Runs the same faults twice: on correct code, and on code that then stops answering. */
+/** Runs the same faults twice: on correct code, and on code that then stops replying. */
 async function checkCase(part: Part, seed: number): Promise<void> {
   const random = randomStreams(seed)()
   const servers = 3 + Math.floor(random() * 3)
@@ -76,7 +76,7 @@ async function checkCase(part: Part, seed: number): Promise<void> {
   // A change that only the correct code got to see can make or break a quorum.
   const known = healthy.map((id) => `${buggy.run.view(id).members}`)
   const isComparable = healthy.every((id) => known.includes(`${run.view(id).members}`))
-  // A lone member needs no answers.
+  // A lone member needs no replies.
   const isUnharmed = verdict === null && (await buggy.canCommit())
   if (isUnharmed || (!canRecover && isComparable)) expect(verdict, context()).toBeNull()
   else if (canRecover && isComparable && correct.areLinked(healthy))
@@ -133,10 +133,10 @@ function checkWaitingChanges(state: TrueState, context: string): void {
     expect(isListed(`add server ${id}`), context).toBe(
       !configurations.flat().includes(id),
     )
-    const wasAsked = state.steps.some(
+    const wasRequested = state.steps.some(
       (step) => step.do === 'remove' && step.server === id,
     )
-    const isOpen = wasAsked && !removed.includes(id)
+    const isOpen = wasRequested && !removed.includes(id)
     const wasRejected = run.events.some(({ msg }) =>
       msg.startsWith(`the leader won’t remove server ${id}`),
     )
@@ -156,11 +156,11 @@ function checkWaitingChanges(state: TrueState, context: string): void {
     }
     if (reason.is !== 'no quorum') continue
     const { leader, members, available } = reason
-    const canAnswer = (id: number) =>
+    const canReply = (id: number) =>
       state.isHealthy(id) &&
       (leader === null || (state.isHealthy(leader) && state.areLinked([id, leader])))
     expect(available, context).toEqual(
-      members.filter((id) => id === leader || canAnswer(id)),
+      members.filter((id) => id === leader || canReply(id)),
     )
     expect(available.length * 2, context).toBeLessThanOrEqual(members.length)
   }

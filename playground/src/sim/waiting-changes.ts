@@ -1,4 +1,4 @@
-/** Why a membership change that the user asked for has not committed yet. */
+/** Why a membership change that the user requested has not committed yet. */
 import type { Part } from 'tools/simulator/part'
 import type { ServerView } from 'tools/simulator/view'
 import type { Membership } from './membership.ts'
@@ -8,13 +8,13 @@ interface RequestedChange {
   readonly server: number
 }
 
-/** What keeps a server from answering the leader. */
+/** What keeps a server from replying to the leader. */
 export type Outage = 'crashed' | 'paused' | 'disconnected' | 'link cut'
 
 type WaitReason =
   | { readonly is: 'no leader' }
   | { readonly is: 'leader paused'; readonly leader: number }
-  /** `available` has the members that are up and, if there is a leader, can answer it. */
+  /** `available` has the members that are up and, if there is a leader, can reply to it. */
   | {
       readonly is: 'no quorum'
       readonly leader: number | null
@@ -42,7 +42,7 @@ interface Cluster {
   hasLink(from: number, to: number): boolean
 }
 
-/** The changes that the user asked for, except for those that were rejected. */
+/** The changes that the user requested, except for those that were rejected. */
 export class RequestedChanges {
   private readonly membership: Membership
   private changes: readonly RequestedChange[] = []

@@ -56,7 +56,7 @@ const EXPLORER_NOTE =
   'clock skew. The explorer can, with these steps:'
 
 export function variantForBug(bug: GalleryBug): Variant {
-  const { part, name, title, story, breaks, diff, run, steps, lease } = bug
+  const { part, name, title, story: description, breaks, diff, run, steps, lease } = bug
   const explorerCase = {
     steps,
     run: async () => (await import('../explorer/run.ts')).runCase(bug),
@@ -64,7 +64,7 @@ export function variantForBug(bug: GalleryBug): Variant {
   return {
     part,
     title,
-    description: story,
+    description,
     run,
     text: null,
     ...(run === null && { explorerCase }),

@@ -75,7 +75,7 @@ export function describeCondition(condition: unknown): string {
   return `if ${absent === true ? 'absent' : quote(condition)}`
 }
 
-/** What a client's request asks for; null for a message between servers. */
+/** The operation in a client's request; null for a message between servers. */
 export function operationIn(
   args: Readonly<Record<string, unknown>>,
 ): Record<string, unknown> | null {

@@ -2,7 +2,7 @@ import { applyStyle, type Style } from '../cli/styles.ts'
 import { readableMessage } from './command.ts'
 import { allDetails, newDetails } from './details.ts'
 import { isKnownEvent, type Role, type State, type TestLogLine } from './event.ts'
-import { type AnsweredRequest, describeAnswered } from './requests.ts'
+import { describeMatchedRequest, type MatchedRequest } from './requests.ts'
 import { instanceLabel, stepMark, stepOf } from './step.ts'
 import { clip } from './text.ts'
 
@@ -14,8 +14,8 @@ export interface PrettyOptions {
   readonly before?: State | undefined
   /** The membership change that the event appends or applies. */
   readonly change?: string | undefined
-  /** The request that the line's reply answers. */
-  readonly request?: AnsweredRequest | undefined
+  /** The request that the line's reply is for. */
+  readonly request?: MatchedRequest | undefined
 }
 
 const ROLE_STYLES: Readonly<Record<Role, Style>> = {
@@ -68,8 +68,10 @@ export function prettyLine(line: TestLogLine, options: PrettyOptions = {}): stri
     before ? newDetails(line, before) : allDetails(line),
     MAX_STEP_LENGTH.values,
   )
-  const answers = describeAnswered(line, request)
-  const details = toSafeLine(answers ? `${fields} (${answers})`.trimStart() : fields)
+  const requestText = describeMatchedRequest(line, request)
+  const details = toSafeLine(
+    requestText ? `${fields} (${requestText})`.trimStart() : fields,
+  )
   return [
     colorize('dim', time),
     source,

@@ -1,4 +1,4 @@
-/** Tells which request a reply answers, since a reply's own fields don't say. */
+/** Matches each reply to its request, since a reply's own fields don't say. */
 
 import { operationIn, operationName } from './command.ts'
 import { formatPosition } from './entry.ts'
@@ -10,7 +10,7 @@ import { clip } from './text.ts'
 const MAX_REQUESTS = 10_000
 const MAX_NAME_LENGTH = 40
 
-export interface AnsweredRequest {
+export interface MatchedRequest {
   /** Such as "entries 4–5", "heartbeat" or "put x". */
   readonly name: string
   /** For a vote request, or a heartbeat that names no entry: its term. */
@@ -24,7 +24,7 @@ export interface AnsweredRequest {
 
 interface SeenRequest {
   readonly link: string
-  readonly contents: AnsweredRequest | null
+  readonly contents: MatchedRequest | null
   /** Undefined if the log has only its arrival. */
   readonly sentAt: number | undefined
 }
@@ -36,7 +36,7 @@ export class RequestIndex {
   private readonly latestByLink = new Map<string, SeenRequest>()
 
   /** Pass every line, in order. @returns the request, if the line has a reply to one. */
-  add({ event, rpc, time }: TestLogLine): AnsweredRequest | undefined {
+  add({ event, rpc, time }: TestLogLine): MatchedRequest | undefined {
     if (!rpc || (event !== 'send' && event !== 'receive')) return undefined
     const { id, kind, method, from, to } = rpc
     const link = kind === 'reply' ? `${to} ${from} ${method}` : `${from} ${to} ${method}`
@@ -61,7 +61,7 @@ export class RequestIndex {
   }
 
   /** A later request on the same link may look the same, as heartbeats and retries do. */
-  private identify(request: SeenRequest, time: number): AnsweredRequest | undefined {
+  private identify(request: SeenRequest, time: number): MatchedRequest | undefined {
     const { link, contents, sentAt } = request
     const isLatest = this.latestByLink.get(link) === request
     if (sentAt === undefined || (contents && isLatest)) return contents ?? undefined
@@ -73,9 +73,9 @@ export class RequestIndex {
  * Such as "for entries 4–5 after 3@t1, sent 80 ms ago". Empty for the latest request, if
  * that holds nothing but the term that the reply's own fields show.
  */
-export function describeAnswered(
+export function describeMatchedRequest(
   { rpc }: TestLogLine,
-  request?: AnsweredRequest,
+  request?: MatchedRequest,
 ): string {
   if (!request) return ''
   const { name, prevLogIndex, prevLogTerm, ageMs } = request
@@ -86,7 +86,7 @@ export function describeAnswered(
 }
 
 /** Null if nothing in the request sets it apart. */
-function contentsOf({ method, args }: Rpc): AnsweredRequest | null {
+function contentsOf({ method, args }: Rpc): MatchedRequest | null {
   const operation = operationIn(args)
   if (operation) return { name: clip(operationName(operation), MAX_NAME_LENGTH) }
   const { term, offset, path } = args
@@ -100,7 +100,7 @@ function contentsOf({ method, args }: Rpc): AnsweredRequest | null {
     : null
 }
 
-function appendContents(args: Rpc['args']): AnsweredRequest | null {
+function appendContents(args: Rpc['args']): MatchedRequest | null {
   const count = entryCount(args)
   const { prevLogIndex } = args
   if (typeof prevLogIndex !== 'number') {

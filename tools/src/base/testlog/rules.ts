@@ -46,7 +46,7 @@ const RULES = {
       'timer, and requests votes from all other members.',
     paper: 'Figure 2, Candidates; section 5.2',
   },
-  askVote: {
+  requestVote: {
     title: 'Candidates: request votes',
     text: 'A candidate sends RequestVote, with its term, to every other member.',
     paper: 'Figure 2, RequestVote RPC',
@@ -70,7 +70,7 @@ const RULES = {
     text: 'The vote counts only in this term.',
     paper: 'Figure 2, RequestVote RPC',
   },
-  refuse: {
+  deny: {
     title: 'Reply: vote denied',
     text:
       'A server denies its vote if it has a higher term, has voted for someone else ' +
@@ -84,7 +84,7 @@ const RULES = {
       'candidate in that term. It takes a majority to become leader.',
     paper: 'Figure 2, Candidates; section 5.2',
   },
-  askPreVote: {
+  requestPreVote: {
     title: 'PreVote: poll before an election',
     text:
       'PreVote asks whether the others would grant a vote. It starts no new term, so ' +
@@ -131,21 +131,21 @@ const RULES = {
       'pre-vote. Later replies don’t count.',
     paper: 'thesis 9.6',
   },
-  handOver: {
+  transferLeadership: {
     title: 'Leaders: transfer leadership',
     text:
       'Once the target’s log has caught up, the leader tells it to start an election ' +
       'without waiting for its timer.',
     paper: 'thesis 3.10',
   },
-  standAtOnce: {
+  campaignAtOnce: {
     title: 'TimeoutNow arrives',
     text:
       'A follower that its current leader asks to take over starts an election ' +
       'immediately, and skips PreVote.',
     paper: 'thesis 3.10',
   },
-  handedOver: {
+  transferAccepted: {
     title: 'The transfer target replies',
     text:
       'If the target started an election, its reply has a higher term. The old ' +
@@ -188,7 +188,7 @@ const RULES = {
       'carries.',
     paper: 'Figure 2, AppendEntries RPC, receiver; section 5.3',
   },
-  refuseEntries: {
+  rejectEntries: {
     title: 'The follower rejects',
     text:
       'A server rejects AppendEntries if the sender’s term is stale, or if the ' +
@@ -381,7 +381,7 @@ const RULES = {
       'snapshot, it accepts a chunk that continues the data it already has.',
     paper: 'Figure 13, InstallSnapshot RPC, receiver 1 to 4',
   },
-  answerSnapshot: {
+  replyToSnapshot: {
     title: 'The follower reports its offset',
     text:
       'A follower installs a snapshot once it has all the chunks. Our reply also ' +
@@ -395,7 +395,7 @@ const RULES = {
       'replication from its end. It ignores outdated replies.',
     paper: 'Figure 13, InstallSnapshot RPC; section 7',
   },
-  askReadIndex: {
+  requestReadIndex: {
     title: 'Followers: ask for a read index',
     text: 'Only the leader knows how much of the log a read must see, so a follower asks it.',
     paper: 'thesis 6.4',
@@ -407,7 +407,7 @@ const RULES = {
       'that it still leads. Other servers don’t reply.',
     paper: 'thesis 6.4',
   },
-  answerReadIndex: {
+  replyWithReadIndex: {
     title: 'Leaders: send the read index',
     text:
       'A leader replies only after making sure that it leads, so the index covers ' +
@@ -419,12 +419,12 @@ const RULES = {
     text: 'A follower may serve the read once it has applied the log up to that index.',
     paper: 'thesis 6.4',
   },
-  refuseCommand: {
+  rejectCommand: {
     title: 'Only the leader accepts commands',
     text: 'A client that contacts any other server must retry elsewhere.',
     paper: 'section 8',
   },
-  ask: {
+  invoke: {
     title: 'A client starts an operation',
     text:
       'A client tries servers until one can serve it. It may resend a write whose ' +
@@ -453,49 +453,49 @@ const RULES = {
       'quorum, may miss recent writes. This request allows that.',
     paper: 'section 8',
   },
-  answerRead: {
+  respondToRead: {
     title: 'The service responds to a read',
     text:
       'A read must reflect every write that completed before it began, unless the ' +
       'client allowed stale data.',
     paper: 'section 8',
   },
-  answerDone: {
+  respondDone: {
     title: 'The service responds: done',
     text:
       'A server reports the result only after the request’s entry has committed and ' +
       'been applied there.',
     paper: 'section 8; Figure 2, Leaders 2',
   },
-  answerNotDone: {
+  respondNotDone: {
     title: 'The service responds: not done',
     text:
       'This attempt must have had no effect, now or later, so that the client can ' +
       'safely try again.',
     paper: 'section 8, as this tutorial applies it',
   },
-  answerUnknown: {
+  respondUnknown: {
     title: 'The service responds: unknown',
     text:
       'A server that can’t tell whether an entry will commit must not claim either ' +
       'outcome. Other servers may have the entry.',
     paper: 'section 8, as this tutorial applies it',
   },
-  toldDone: {
+  returnDone: {
     title: 'Client outcome: done',
     text:
       'An operation must appear to take effect at one instant between its call and ' +
       'its return, unless it is a read that allows stale data.',
     paper: 'section 8',
   },
-  toldNotDone: {
+  returnNotDone: {
     title: 'Client outcome: not done',
     text:
       'An operation reported as not done must never take effect, so a retry is ' +
       'harmless.',
     paper: 'section 8, as this tutorial applies it',
   },
-  toldUnknown: {
+  returnUnknown: {
     title: 'Client outcome: unknown',
     text:
       'Without a definite response, an operation may have been executed, or may be ' +
@@ -540,7 +540,7 @@ type RuleEvent = Pick<
 /** Returns the rule behind an event, or null if none applies. */
 export function ruleNameForEvent(event: RuleEvent, hasLog: boolean): RuleName | null {
   const { event: kind, role } = event
-  if (kind === 'invoke') return 'ask'
+  if (kind === 'invoke') return 'invoke'
   if (kind === 'return') return RULE_BY_CLIENT_OUTCOME.get(event.outcome) ?? null
   if (kind === 'snapshot') return ruleForSnapshot(event)
   if (event.ignored === 'PreVote') return 'ignorePreVote'
@@ -555,7 +555,7 @@ export function ruleNameForEvent(event: RuleEvent, hasLog: boolean): RuleName | 
     case 'receive':
       return event.rpc ? ruleForMessage(event.rpc, kind, hasLog) : null
     case 'submit':
-      return event.index === undefined ? 'refuseCommand' : 'submit'
+      return event.index === undefined ? 'rejectCommand' : 'submit'
     case 'append':
       if (role === 'Dead') return 'recover'
       if (hasConfiguration(event.entries)) return 'configure'
@@ -575,21 +575,21 @@ export function ruleNameForEvent(event: RuleEvent, hasLog: boolean): RuleName | 
 
 /** Keyed by the three outcomes introduced in part 4. */
 const RULE_BY_RESPONSE: ReadonlyMap<unknown, RuleName> = new Map([
-  ['done', 'answerDone'],
-  ['not done', 'answerNotDone'],
-  ['unknown', 'answerUnknown'],
+  ['done', 'respondDone'],
+  ['not done', 'respondNotDone'],
+  ['unknown', 'respondUnknown'],
 ])
 const RULE_BY_CLIENT_OUTCOME: ReadonlyMap<unknown, RuleName> = new Map([
-  ['done', 'toldDone'],
-  ['not done', 'toldNotDone'],
-  ['unknown', 'toldUnknown'],
+  ['done', 'returnDone'],
+  ['not done', 'returnNotDone'],
+  ['unknown', 'returnUnknown'],
 ])
 
 function ruleForService({ method, args }: Rpc): RuleName | null {
   const isRead = method === 'Get' || method === 'List'
   if (isRead && allowsStaleRead(args)) return 'staleRead'
   if (isRead && 'asked' in args) return 'read'
-  if (isRead && args.outcome === 'done') return 'answerRead'
+  if (isRead && args.outcome === 'done') return 'respondToRead'
   if (isClientRequest(args)) return 'request'
   return RULE_BY_RESPONSE.get(args.outcome) ?? null
 }
@@ -645,15 +645,21 @@ const FIGURE_3 = [
 
 /** The rules for sending and receiving a request, and then its reply. */
 const RULES_BY_METHOD: ReadonlyMap<string, readonly RuleName[]> = new Map([
-  ['RequestVote', ['askVote', 'hearVoteRequest', 'refuse', 'countVotes']],
-  ['PreVote', ['askPreVote', 'hearPreVote', 'wouldNotVote', 'countPreVotes']],
-  ['AppendEntries', ['sendEntries', 'hearLeader', 'refuseEntries', 'hearFollower']],
-  ['TimeoutNow', ['handOver', 'standAtOnce', 'standAtOnce', 'handedOver']],
+  ['RequestVote', ['requestVote', 'hearVoteRequest', 'deny', 'countVotes']],
+  ['PreVote', ['requestPreVote', 'hearPreVote', 'wouldNotVote', 'countPreVotes']],
+  ['AppendEntries', ['sendEntries', 'hearLeader', 'rejectEntries', 'hearFollower']],
+  [
+    'TimeoutNow',
+    ['transferLeadership', 'campaignAtOnce', 'campaignAtOnce', 'transferAccepted'],
+  ],
   [
     'InstallSnapshot',
-    ['sendSnapshot', 'hearSnapshot', 'answerSnapshot', 'hearReceived'],
+    ['sendSnapshot', 'hearSnapshot', 'replyToSnapshot', 'hearReceived'],
   ],
-  ['ReadIndex', ['askReadIndex', 'hearReadIndex', 'answerReadIndex', 'haveReadIndex']],
+  [
+    'ReadIndex',
+    ['requestReadIndex', 'hearReadIndex', 'replyWithReadIndex', 'haveReadIndex'],
+  ],
 ])
 
 function ruleForMessage(
@@ -664,10 +670,10 @@ function ruleForMessage(
   const step = (rpc.kind === 'request' ? 0 : 2) + (event === 'send' ? 0 : 1)
   const rule = RULES_BY_METHOD.get(rpc.method)?.[step]
   const { voteGranted, success } = rpc.args
-  if (rule === 'refuse' && voteGranted === true) return 'grant'
+  if (rule === 'deny' && voteGranted === true) return 'grant'
   if (rule === 'wouldNotVote' && voteGranted === true) return 'wouldVote'
   if (rule === 'sendEntries' && isHeartbeat(rpc)) return 'heartbeat'
-  if (rule === 'refuseEntries' && success === true)
+  if (rule === 'rejectEntries' && success === true)
     return hasLog ? 'acceptEntries' : 'hearLeader'
   if (rule === 'hearFollower' && !hasLog) return 'hearHeartbeatReply'
   return rule ?? ruleForService(rpc)

@@ -30,7 +30,7 @@ export class Fold {
   add({ line, repeats, campaign }: RatedEvent): void {
     const { event, rpc, server = -1, role, index = 0, outcome } = line
     const entries = event === 'append' ? (line.entries ?? []) : []
-    // A server that isn't a member times out without asking anyone.
+    // A server that isn't a member times out without requesting any votes.
     if (campaign && !campaign.hasMattered && event !== 'timer')
       this.campaigns.add(campaign)
     if (event === 'submit') this.acceptedCount += 1

@@ -12,7 +12,7 @@ import { describeMembers, entryMembers } from '../../base/testlog/entry.ts'
 import { isKnownEvent, type State, type TestLogLine } from '../../base/testlog/event.ts'
 import { parseJsonObject } from '../../base/testlog/json.ts'
 import { prettyLine, STEP_COLUMN } from '../../base/testlog/pretty.ts'
-import { type AnsweredRequest, RequestIndex } from '../../base/testlog/requests.ts'
+import { type MatchedRequest, RequestIndex } from '../../base/testlog/requests.ts'
 import { instanceLabel, isTestSource, stepOf } from '../../base/testlog/step.ts'
 import { FloodLimit } from './flood-limit.ts'
 import { Fold } from './fold.ts'
@@ -118,7 +118,7 @@ class TestPrinter {
   private readonly changes = new Map<number | undefined, string>()
   private readonly requests = new RequestIndex()
   /** Lines are printed late, when other requests have followed. */
-  private readonly answered = new WeakMap<TestLogLine, AnsweredRequest>()
+  private readonly matchedRequests = new WeakMap<TestLogLine, MatchedRequest>()
   private fold = new Fold()
   private readonly counts = { routine: 0, client: 0, detail: 0, news: 0 }
 
@@ -137,7 +137,7 @@ class TestPrinter {
 
   add(line: TestLogLine): void {
     const request = this.requests.add(line)
-    if (request) this.answered.set(line, request)
+    if (request) this.matchedRequests.set(line, request)
     if (this.mode === 'verbose') {
       this.print(line, true)
       return
@@ -206,7 +206,7 @@ class TestPrinter {
     return prettyLine(line, {
       startTime: this.start.event === 'test-start' ? this.start.time : 0,
       color: useColor,
-      request: this.answered.get(line),
+      request: this.matchedRequests.get(line),
       change: line.event === 'apply' ? this.changes.get(index) : this.changeIn(line),
       before:
         this.mode === 'verbose' ? undefined : (this.states.get(authorOf(line)) ?? {}),

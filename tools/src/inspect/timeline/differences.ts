@@ -68,10 +68,12 @@ function isTestsOwnRow(run: Timeline, row: number): boolean {
 }
 
 function describeRow(run: Timeline, row: number): string {
-  const [, gist, message] = rowText(run, row)
+  const [, summary, message] = rowText(run, row)
   const lane = run.lane[row] ?? 0
   const name = run.isServer(lane) ? `${laneName(run, lane)}: ` : ''
-  return gist && !message.includes(gist) ? `${name}${message}: ${gist}` : name + message
+  return summary && !message.includes(summary)
+    ? `${name}${message}: ${summary}`
+    : name + message
 }
 
 function leaderFacts(run: Timeline): Fact[] {

@@ -33,10 +33,10 @@ async function tell(log: string): Promise<string[]> {
   return storyOf((await pageOf(log)).timeline).map(({ text }) => text)
 }
 
-test('a story has the faults, leaders, lost entries and recoveries in order', async () => {
+test('a summary has the faults, leaders, lost entries and recoveries in order', async () => {
   const { timeline } = await pageOf(eventfulLog())
-  const story = storyOf(timeline)
-  expect(story.map(({ text }) => text).join('\n')).toMatch(
+  const moments = storyOf(timeline)
+  expect(moments.map(({ text }) => text).join('\n')).toMatch(
     new RegExp(
       [
         '^Server 1 became leader of term 1',
@@ -50,7 +50,7 @@ test('a story has the faults, leaders, lost entries and recoveries in order', as
       's',
     ),
   )
-  const isolation = story.find(({ kind }) => kind === 'fault')
+  const isolation = moments.find(({ kind }) => kind === 'fault')
   expect(rowAtTime(timeline, 550)).toBe(isolation?.row)
 })
 
@@ -72,7 +72,7 @@ test('failed campaigns collapse, and so does a flood of leaders', async () => {
   )
 })
 
-test('snapshots, membership changes, transfers and retries are told', async () => {
+test('snapshots, membership changes, transfers and retries are listed', async () => {
   const configuration = (...ids: number[]) => ({
     configuration: { members: ids.map((id) => ({ id })) },
   })
@@ -139,7 +139,7 @@ test.each([
   ['Comes to an End', 'The code kept running, and had to be stopped'],
   ['No Exceptions', 'The code threw an exception'],
   ['Availability', 'The cluster stopped making progress'],
-])('a failure under the name %s is told in a sentence', async (invariant, text) => {
+])('a failure under the name %s is described in a sentence', async (invariant, text) => {
   const error = { message: 'no', invariant }
   const log = logOf(
     { event: 'test-start' },
@@ -148,15 +148,15 @@ test.each([
   expect(await tell(log)).toEqual([text])
 })
 
-test('each of a test’s failures is told at its own row', async () => {
+test('each of a test’s failures is listed at its own row', async () => {
   const step = { event: 'test-step', step: { line: 7, status: 'fail' } }
   const soft = { message: 'soft', line: 7 }
   const check = { event: 'check', invariant: 'Log Matching' }
   const failuresIn = async (lines: object[], error: object) => {
     const end = { event: 'test-end', status: 'fail', error }
     const { timeline } = await pageOf(logOf({ event: 'test-start' }, ...lines, end))
-    const told = storyOf(timeline).map(({ row, text }) => `${row} ${text}`)
-    return [`opens at ${timeline.openingRow}`, ...told]
+    const texts = storyOf(timeline).map(({ row, text }) => `${row} ${text}`)
+    return [`opens at ${timeline.openingRow}`, ...texts]
   }
   expect(await failuresIn([step, step], { ...soft, others: [soft] })).toEqual([
     'opens at 1',
@@ -201,7 +201,7 @@ test.each(['add server 3', 'members of the band', 'no-op'])(
   },
 )
 
-test('failed pre-votes are told within one term, and with their last time', async () => {
+test('failed pre-votes are listed within one term, and with their last time', async () => {
   const preVote = (term: number) => [
     at(0, 'Follower', term, 'timer'),
     at(0, 'Follower', term, 'send', rpc('1', 'PreVote', 'request', {})),

@@ -80,8 +80,8 @@ test('tracks a server from new to learner to member, and a removed one as gone',
 
 test('a configuration entry is described by the change it makes', async () => {
   const { timeline } = await pageOf(LOG)
-  const gists = [2, 5, 6, 7].map((row) => rowText(timeline, row)[1])
-  expect(gists).toEqual([
+  const summaries = [2, 5, 6, 7].map((row) => rowText(timeline, row)[1])
+  expect(summaries).toEqual([
     '+1 [members 0, 1]',
     '+1 [add server 2]',
     '+1 [add server 2]',

@@ -48,7 +48,7 @@ async function expectReplays(pages: readonly Page[]): Promise<Page[]> {
   const replayed: Page[] = []
   for (const { file, replay, events } of pages) {
     rmSync(file)
-    // The gallery shows a bug's shortest run before the seed that was asked for.
+    // The gallery shows a bug's shortest run before the requested seed.
     const written = await pagesFrom(replay)
     const same = written.filter((page) => page.file === file)
     const rerun = [...same, ...written].slice(0, 1)

@@ -1,6 +1,9 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { describeAnswered, RequestIndex } from '../../../src/base/testlog/requests.ts'
+import {
+  describeMatchedRequest,
+  RequestIndex,
+} from '../../../src/base/testlog/requests.ts'
 import type { RunEvent } from '../../../src/inspect/logs/shared/event.ts'
 import { PackedStrings } from '../../../src/inspect/timeline/page/string-table.ts'
 import {
@@ -60,22 +63,22 @@ test('a row has the same texts whether or not they were cached', () => {
   const context = { changeAt: () => null, tellsSaved: false }
   const property = fc.property(fc.array(rows, { minLength: 100 }), (inputRows) => {
     const texts = new RowTexts(true, context.changeAt)
-    const { short, gist, message, state: states } = texts
+    const { short, summary, message, state: states } = texts
     const requests = new RequestIndex()
     const expected = inputRows.map(({ prefix, state, ...rest }) => {
       const event: RunEvent = { time: 0, test: '', ...rest }
       texts.add(event, prefix, state)
       const label = prefix + shortLabel(event, context)
       const request = requests.add(event)
-      const gist = [summarizeEvent(event), describeAnswered(event, request)]
+      const summary = [summarizeEvent(event), describeMatchedRequest(event, request)]
       return [
         label,
-        gist.filter(Boolean).join(', '),
+        summary.filter(Boolean).join(', '),
         prefix + event.msg,
         JSON.stringify(state),
       ]
     })
-    const columns = [short, gist, message, states].map(readBack)
+    const columns = [short, summary, message, states].map(readBack)
     const actual = inputRows.map((_, row) => columns.map((column) => column[row]))
     expect(actual).toEqual(expected)
   })

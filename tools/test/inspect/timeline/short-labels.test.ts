@@ -174,7 +174,7 @@ test('falls back for old logs, whose persist events don’t say what was saved',
   expect([first, third]).toEqual([FULL_MESSAGE, 'saves term and vote'])
 })
 
-test('a reply says which request it answers, and shows its conflict hint', async () => {
+test('a reply says which request it is for, and shows its conflict hint', async () => {
   const request = (id: string, time: number, args: object) => ({
     ...{ event: 'send', server: 0, term: 2, time },
     rpc: { id, method: 'AppendEntries', kind: 'request', from: 0, to: 1, args },

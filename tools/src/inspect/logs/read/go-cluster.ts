@@ -16,7 +16,7 @@ interface Server {
 
 /** Tracks servers across the tests of one test binary, since they can outlive a test. */
 export class GoProcess {
-  /** The ids of servers that came back to life after they were stopped. */
+  /** The ids of servers that were restarted after they were stopped. */
   readonly revived = new Set<number>()
   /** By server id: the clusters in which that server has not stopped. */
   private readonly liveClusters = new Map<number, Set<GoCluster>>()

@@ -14,7 +14,7 @@ interface Call {
   stage: number
 }
 
-const [REQUESTED, DELIVERED, ANSWERED] = [1, 2, 3]
+const [REQUESTED, DELIVERED, REPLIED] = [1, 2, 3]
 
 /** How many recent calls to search. Messages delayed for longer go unmatched. */
 const MATCH_WINDOW = 200
@@ -73,7 +73,7 @@ export class GoRpcMatcher {
           (call) => call.stage === REQUESTED && fits(call, call.from, call.to),
         )
       : this.calls.find(
-          (call) => call.stage === ANSWERED && fits(call, call.to, call.from),
+          (call) => call.stage === REPLIED && fits(call, call.to, call.from),
         )
   }
 }

@@ -144,8 +144,8 @@ function lossMark(
   if (!drops && !(hasLabel && timeline.event[row] === EVENT.drop)) return null
   const all = drops ?? [row]
   const [first = row] = all
-  const reason = timeline.gist.numberAt(first)
-  const isOneReason = all.every((drop) => timeline.gist.numberAt(drop) === reason)
+  const reason = timeline.summary.numberAt(first)
+  const isOneReason = all.every((drop) => timeline.summary.numberAt(drop) === reason)
   const text = (isOneReason && rowText(timeline, first)[1]) || 'lost'
   if (all.length === 1) return h('span', { class: 'loss' }, text)
   const last = timeline.clock.label(all.at(-1) ?? row)
@@ -160,9 +160,9 @@ function addText(
   row: number,
   query: string,
 ): void {
-  const [, gist, message] = rowText(timeline, row)
+  const [, summary, message] = rowText(timeline, row)
   const [text, detail] = columnText(timeline, row)
-  cell.title = addsToMessage(gist, message) ? `${message}\n${gist}` : message
+  cell.title = addsToMessage(summary, message) ? `${message}\n${summary}` : message
   const isShared = timeline.header.lanes[timeline.lane[row] ?? 0]?.id === NONE
   const words = h(
     'span',
@@ -170,7 +170,7 @@ function addText(
     ...(isShared ? rowSubject(timeline, row) : []),
   )
   words.append(h('span', { class: 'text' }, text))
-  if (detail) words.append(' ', h('span', { class: 'gist' }, detail))
+  if (detail) words.append(' ', h('span', { class: 'field-summary' }, detail))
   cell.append(...unknownKindLabel(timeline, row), highlightMatches(words, query))
 }
 
@@ -214,7 +214,7 @@ function sentence(
   row: number,
   loss?: HTMLElement | null,
 ): HTMLElement {
-  const [label, gist, message] = rowText(timeline, row)
+  const [label, summary, message] = rowText(timeline, row)
   const line = h(
     'p',
     { class: 'lines' },
@@ -236,8 +236,8 @@ function sentence(
     line.append(`${label}: `)
   line.append(h('span', { class: 'text' }, message))
   if (loss) line.append(' ', loss)
-  if (addsToMessage(gist, message))
-    line.append(loss ? ' ' : ': ', h('span', { class: 'gist' }, gist))
+  if (addsToMessage(summary, message))
+    line.append(loss ? ' ' : ': ', h('span', { class: 'field-summary' }, summary))
   return line
 }
 

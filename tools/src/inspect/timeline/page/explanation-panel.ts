@@ -28,10 +28,10 @@ export function renderExplanation(
   row: number,
   actions: ExplanationActions,
 ): HTMLElement {
-  const [, gist, message] = rowText(timeline, row)
+  const [, summary, message] = rowText(timeline, row)
   const time = timeline.clock.label(row)
   const isStep = timeline.event[row] === EVENT['test-step']
-  const suffix = addsToMessage(gist, message) ? `${isStep ? '' : ':'} ${gist}` : ''
+  const suffix = addsToMessage(summary, message) ? `${isStep ? '' : ':'} ${summary}` : ''
   const mark = stepMark(stepAt(timeline, row))
   const reasonBox = h('div', { class: 'why' })
   void loadExplanation(timeline, row, actions).then((explanation) => {

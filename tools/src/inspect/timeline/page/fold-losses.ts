@@ -1,4 +1,4 @@
-/** Keeps a broken link from burying the story under its lost messages. */
+/** Keeps a broken link from burying the other events under its lost messages. */
 import { EVENT, NONE, type Timeline } from './timeline.ts'
 
 /** By the row that sends a lost message: its loss, and the later ones that it stands for. */

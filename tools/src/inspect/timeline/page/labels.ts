@@ -78,8 +78,8 @@ export function eventKindLabel(name: string): string {
 }
 
 /** Whether a row's summary of fields says more than its message does. */
-export function addsToMessage(gist: string, message: string): boolean {
-  return gist !== '' && !message.toLowerCase().includes(gist.toLowerCase())
+export function addsToMessage(summary: string, message: string): boolean {
+  return summary !== '' && !message.toLowerCase().includes(summary.toLowerCase())
 }
 
 /** The name of an event kind that has no icon, or null if it has one. */
@@ -128,15 +128,15 @@ export function rowText(timeline: Timeline, row: number): [string, string, strin
     escapeControlChars(column.at(row).slice(0, limit))
   const author = timeline.header.lanes[timeline.lane[row] ?? 0]?.label ?? ''
   const message = timeline.memberIds.toNames(clipText(timeline.message), author)
-  return [clipText(timeline.short) || message, clipText(timeline.gist), message]
+  return [clipText(timeline.short) || message, clipText(timeline.summary), message]
 }
 
 /** What a column shows: a short label and its detail, or else the message and its fields. */
 export function columnText(timeline: Timeline, row: number): [string, string] {
-  const [text, gist] = rowText(timeline, row)
+  const [text, summary] = rowText(timeline, row)
   if (timeline.short.numberAt(row) !== 0)
     return [text, escapeControlChars(timeline.detail.at(row).slice(0, MAX_ROW_LENGTH))]
-  return [text, addsToMessage(gist, text) && !gist.includes(text) ? gist : '']
+  return [text, addsToMessage(summary, text) && !summary.includes(text) ? summary : '']
 }
 
 /** Formats a state field. A leader's per-peer values go on one line. */

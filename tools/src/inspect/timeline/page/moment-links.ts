@@ -11,8 +11,8 @@ const REACH = 150
 const MAX_TEXT_LENGTH = 500
 
 /** One link per moment. The list is one tab stop; arrows move in it. */
-export class StoryList {
-  readonly element = h('ol', { class: 'story', 'aria-label': 'Moments of the run' })
+export class MomentLinks {
+  readonly element = h('ol', { class: 'moments', 'aria-label': 'Moments of the run' })
   private readonly timeline: Timeline
   private readonly moments: readonly Moment[]
   private readonly select: (row: number) => void

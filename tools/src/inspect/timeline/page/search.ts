@@ -29,7 +29,7 @@ export function findShownText(timeline: Timeline, text: string): Uint8Array {
   const whole = wholeValuePattern(text)
   if (!whole) return found
   const showsWhole = (row: number) =>
-    whole.test(timeline.gist.searchableAt(row)) ||
+    whole.test(timeline.summary.searchableAt(row)) ||
     bodiesOf(timeline, row, true).some((body) => whole.test(body))
   return found.map((hit, row) => (hit && showsWhole(row) ? 1 : 0))
 }
@@ -78,19 +78,19 @@ function openingOf(timeline: Timeline, row: number, needle: string): Opening {
 }
 
 /** The searchable text after the opening, as `cells.ts` draws it in lanes and in columns. */
-function bodiesOf(timeline: Timeline, row: number, withGist: boolean): string[] {
+function bodiesOf(timeline: Timeline, row: number, withSummary: boolean): string[] {
   const author = timeline.header.lanes[timeline.lane[row] ?? 0]?.label ?? ''
   const logged = timeline.message.searchableAt(row)
   const named = timeline.memberIds.toNames(logged, author)
   const message = named === logged ? logged : named.toLowerCase()
   const label = timeline.short.searchableAt(row) || message
-  const gist = withGist ? timeline.gist.searchableAt(row) : ''
-  const hasDetail = withGist && timeline.short.numberAt(row) !== 0
-  const detail = hasDetail ? timeline.detail.searchableAt(row) : gist
+  const summary = withSummary ? timeline.summary.searchableAt(row) : ''
+  const hasDetail = withSummary && timeline.short.numberAt(row) !== 0
+  const detail = hasDetail ? timeline.detail.searchableAt(row) : summary
   const isViolation = timeline.event[row] === EVENT.check && !message.includes(label)
   const sentence = isViolation ? `${label}: ${message}` : message
   return [
-    message.includes(gist) ? sentence : `${sentence}: ${gist}`,
+    message.includes(summary) ? sentence : `${sentence}: ${summary}`,
     label.includes(detail) ? label : label + DOT + detail,
   ]
 }

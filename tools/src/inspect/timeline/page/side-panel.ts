@@ -4,7 +4,7 @@ import { type DetailActions, renderDetails } from './details.ts'
 import { button, h } from './dom.ts'
 import { renderExplanation } from './explanation-panel.ts'
 import { coverage } from './findings.ts'
-import { momentLink, StoryList } from './moment-links.ts'
+import { MomentLinks, momentLink } from './moment-links.ts'
 import { findConflict } from './narrative/conflict.ts'
 import { SourcePanel } from './source-panel.ts'
 import { renderStatePanel } from './state-panel.ts'
@@ -34,7 +34,7 @@ export class SidePanel {
   })
   private timeline: Timeline | null = null
   private termList: TermList | null = null
-  private storyList: StoryList | null = null
+  private momentLinks: MomentLinks | null = null
   private source: SourcePanel | null = null
   private row = 0
   private isExpanded = false
@@ -82,7 +82,7 @@ export class SidePanel {
   focusSummary(): void {
     this.setExpanded(true)
     this.element.scrollIntoView({ block: 'nearest' })
-    const list = this.storyList ?? this.termList
+    const list = this.momentLinks ?? this.termList
     list?.focus()
   }
 
@@ -103,7 +103,7 @@ export class SidePanel {
     const hasRoom = !isExpanded && matchMedia(ROOMY_WINDOW).matches
     this.source?.show(this.row, hasRoom || this.eventPanel.hidden)
     if (!isExpanded) return
-    this.storyList?.highlight(this.row)
+    this.momentLinks?.highlight(this.row)
     this.termList?.highlight(this.row)
   }
 
@@ -120,11 +120,13 @@ export class SidePanel {
     if (this.source) this.lowerPanel.prepend(this.source.element)
     this.termList =
       terms.length > 0 ? new TermList(timeline, this.actions.selectTerm) : null
-    const story = storyOf(timeline)
-    this.storyList =
-      story.length > 0 ? new StoryList(timeline, story, this.actions.selectTerm) : null
+    const moments = storyOf(timeline)
+    this.momentLinks =
+      moments.length > 0
+        ? new MomentLinks(timeline, moments, this.actions.selectTerm)
+        : null
     const elected = pluralize(electedCount, 'election won', 'elections won')
-    const hasSubtitle = terms.length > 0 && !this.storyList
+    const hasSubtitle = terms.length > 0 && !this.momentLinks
     this.toggle.replaceChildren(
       h('b', {}, 'Summary'),
       h('small', {}, hasSubtitle ? ` ${elected} ` : ' '),
@@ -142,9 +144,9 @@ export class SidePanel {
     const title = h('summary', {}, `Each term in detail (${elected})`)
     this.summary.replaceChildren(
       ...this.renderConflict(timeline),
-      ...(this.storyList
+      ...(this.momentLinks
         ? [
-            this.storyList.element,
+            this.momentLinks.element,
             h(
               'details',
               { class: 'terms', hidden: terms.length === 0 },

@@ -1,4 +1,4 @@
-/** Tells a run as a short list of the moments that matter. It doesn't touch the DOM. */
+/** Summarizes a run as a short list of the moments that matter. It doesn't touch the DOM. */
 import { describeViolation } from '../../../base/testlog/invariants.ts'
 import { rpcFamily } from '../../../base/testlog/rpc.ts'
 import { FLAG } from '../page-format.ts'
@@ -13,17 +13,18 @@ const TIME_PRECISION_MS = 0.0006
 /** A time halfway between two displayed ones belongs to the later. */
 const EPSILON_MS = 1e-6
 
-const stories = new WeakMap<Timeline, readonly Moment[]>()
+const cache = new WeakMap<Timeline, readonly Moment[]>()
 
 /** Empty for a cluster's log, which omits too much of what happened. */
 export function storyOf(timeline: Timeline): readonly Moment[] {
-  const story = stories.get(timeline) ?? (timeline.isPartial ? [] : tell(timeline))
-  stories.set(timeline, story)
-  return story
+  const moments =
+    cache.get(timeline) ?? (timeline.isPartial ? [] : findMoments(timeline))
+  cache.set(timeline, moments)
+  return moments
 }
 
 /**
- * The row for a link to a time: a moment of the story, or else the last decision.
+ * The row for a link to a time: a key moment, or else the last decision.
  * If nothing happened exactly then, the rows within the tolerance count.
  */
 export function rowAtTime(timeline: Timeline, ms: number, tolerance = 0): number {
@@ -62,7 +63,7 @@ function isDecision(timeline: Timeline, row: number): boolean {
   )
 }
 
-function tell(timeline: Timeline): Moment[] {
+function findMoments(timeline: Timeline): Moment[] {
   const { outsiders, evidence } = timeline.header
   const moments = new MomentList(timeline)
   // Older logs of a storage failure include a run that has nothing to do with it.

@@ -2,7 +2,8 @@
 
 /** The cells that have text and that an arrow can cross, and the texts in them. */
 const CELL_SELECTOR = '.cell.on, .cell:has(.mark, > .loss)'
-const TEXT_SELECTOR = '.chip, .sign, .mark, .loss, .kind, .text, .gist, .line-number'
+const TEXT_SELECTOR =
+  '.chip, .sign, .mark, .loss, .kind, .text, .field-summary, .line-number'
 /** The label of an idle period, in px. Must match the CSS. */
 const BREAK_LABEL = { height: 22, indent: 10, font: '11.5px', letterSpacing: 0.23 }
 

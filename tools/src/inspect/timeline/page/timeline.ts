@@ -99,7 +99,7 @@ export class Timeline {
   readonly term: IntArray
   /** The full message, and a summary of its fields. */
   readonly message: TextColumn
-  readonly gist: TextColumn
+  readonly summary: TextColumn
   /** What a column shows instead, if the event has a short label. */
   readonly short: TextColumn
   readonly detail: TextColumn
@@ -151,7 +151,7 @@ export class Timeline {
     this.short = text('short')
     // The pages of earlier releases lack this column.
     this.detail = texts.detail ?? text('gist')
-    this.gist = text('gist')
+    this.summary = text('gist')
     this.rpc = column('rpc')
     this.method = column('method')
     this.peer = column('peer')
@@ -211,7 +211,7 @@ export class Timeline {
   /** A 1 for each row whose text contains this string, ignoring case. */
   find(text: string): Uint8Array {
     const found = new Uint8Array(this.rows)
-    for (const column of [this.message, this.gist, this.short, this.detail])
+    for (const column of [this.message, this.summary, this.short, this.detail])
       column.find(text, found)
     const idQuery = this.memberIds.toIds(text)
     if (idQuery !== text) this.message.find(idQuery, found)

@@ -21,7 +21,7 @@ export function operationPhrases(fields: Fields): Phrases {
     if: condition,
     stale,
     args,
-    answer,
+    answer: response,
     ...rest
   } = fields
   const request = [
@@ -32,7 +32,7 @@ export function operationPhrases(fields: Fields): Phrases {
     .filter(Boolean)
     .join(' ')
   // Only its specification knows what the fields of such a result mean.
-  const { kind, ...result } = Object(Object(answer).result)
+  const { kind, ...result } = Object(Object(response).result)
   if (kind !== undefined)
     return [[`${request} → ${kind}`.trim()], { ...rest, ...result }]
   const {
@@ -41,10 +41,10 @@ export function operationPhrases(fields: Fields): Phrases {
     version,
     previous,
     server,
-    life: _life,
+    life: _incarnation,
     stale: _stale,
     ...more
-  } = answer instanceof Object ? (answer as Fields) : ({} as Fields)
+  } = response instanceof Object ? (response as Fields) : ({} as Fields)
   const at = version == null ? '' : ` at version ${quote(version)}`
   const phrases: (string | false)[] = []
   if (held === false) phrases.push(`condition not met (${request})`, keyText(version))
@@ -69,8 +69,8 @@ export function operationPhrases(fields: Fields): Phrases {
 }
 
 /** What a client learned from an operation, if it is more than that it was done. */
-export function shortResult(answer: unknown): string {
-  const { value, held } = Object(answer)
+export function shortResult(response: unknown): string {
+  const { value, held } = Object(response)
   if (held === false) return 'mismatch'
   if (Array.isArray(value)) return pluralize(value.length, 'key')
   return value === undefined ? '' : value === null ? 'absent' : quote(value)

@@ -84,10 +84,10 @@ export class OperationSpans {
     { event, client }: RunEvent,
     { id, args }: Rpc,
   ): void {
-    const answered =
+    const replied =
       event === 'receive' && this.pending.find(({ attempts }) => attempts.has(id))
-    if (answered && args.outcome === 'done') answered.reply ??= { id, row }
-    if (answered && args.outcome === 'not done') answered.attempts.delete(id)
+    if (replied && args.outcome === 'done') replied.reply ??= { id, row }
+    if (replied && args.outcome === 'not done') replied.attempts.delete(id)
     const {
       op,
       prefix,
@@ -115,7 +115,7 @@ function describeReturn(line: RunEvent): { text: string; request: string } {
     describeOperation({ ...args, op, ...keyField, value, if: condition }),
     MAX_TEXT_LENGTH,
   )
-  // Unless it says so, a read that asked for this looks like a bug.
+  // Unless it says so, a stale read looks like a bug.
   const request = 'stale' in line ? `${operation} (stale allowed)` : operation
   const isRead = op === 'get' && answer?.value !== undefined
   const text = isRead

@@ -1,7 +1,7 @@
 import { readableMessage } from '../../../base/testlog/command.ts'
 import {
-  type AnsweredRequest,
-  describeAnswered,
+  describeMatchedRequest,
+  type MatchedRequest,
   RequestIndex,
 } from '../../../base/testlog/requests.ts'
 import type { Rpc, RunEvent, State } from '../../logs/shared/event.ts'
@@ -15,10 +15,10 @@ import { shortLabel } from './short-labels.ts'
 interface CachedRpc {
   readonly method: string
   readonly args: Fields
-  /** For a reply: which request it answers. */
-  readonly answers: string
+  /** For a reply: which request it is for. */
+  readonly requestText: string
   readonly requestName: string | undefined
-  readonly gist: number
+  readonly summary: number
   /** It depends on the term of the server that sends or receives the message. */
   detail: { term: number | undefined; number: number } | null
   /** By peer and direction. */
@@ -35,7 +35,7 @@ const MAX_RECENT_STATES = 3
 export class RowTexts {
   readonly short = new EncodedTextColumn()
   readonly detail = new EncodedTextColumn()
-  readonly gist = new EncodedTextColumn()
+  readonly summary = new EncodedTextColumn()
   readonly message = new EncodedTextColumn()
   readonly state = new EncodedTextColumn()
   private readonly useShortLabels: boolean
@@ -87,7 +87,7 @@ export class RowTexts {
     const label = this.label(event, prefix)
     this.short.push(label)
     this.detail.push(this.detailAfter(label, event))
-    this.gist.push(this.gistOf(event, describeAnswered(event, request)))
+    this.summary.push(this.summaryOf(event, describeMatchedRequest(event, request)))
     this.message.push(prefix + readableMessage(event, change))
   }
 
@@ -96,9 +96,9 @@ export class RowTexts {
     return label === null ? '' : prefix + label
   }
 
-  private gistOf(event: RunEvent, answers: string): string {
-    const summary = summarizeEvent(event, this.context.changeAt)
-    return summary && answers ? `${summary}, ${answers}` : summary || answers
+  private summaryOf(event: RunEvent, requestText: string): string {
+    const own = summarizeEvent(event, this.context.changeAt)
+    return own && requestText ? `${own}, ${requestText}` : own || requestText
   }
 
   private detailAfter(label: string, event: RunEvent): string {
@@ -111,10 +111,10 @@ export class RowTexts {
     event: RunEvent,
     rpc: Rpc,
     link: number,
-    request?: AnsweredRequest,
+    request?: MatchedRequest,
   ): void {
     const cached = this.cachedRpc(event, rpc, request)
-    const { gist, rows } = cached
+    const { summary, rows } = cached
     const { msg, term } = event
     let row = rows.get(link)
     if (row?.msg !== msg) {
@@ -130,27 +130,28 @@ export class RowTexts {
     }
     this.short.numbers.push(row.short)
     this.detail.numbers.push((hasDetail && cached.detail?.number) || 0)
-    this.gist.numbers.push(gist)
+    this.summary.numbers.push(summary)
     this.message.numbers.push(row.message)
   }
 
   private cachedRpc(
     event: RunEvent,
     { kind, method, args }: Rpc,
-    request: AnsweredRequest | undefined,
+    request: MatchedRequest | undefined,
   ): CachedRpc {
-    const answers = describeAnswered(event, request)
+    const requestText = describeMatchedRequest(event, request)
     const requestName = request?.name
     const last = kind === 'request' ? this.lastRequest : this.lastReply
-    const isSameRequest = last?.answers === answers && last.requestName === requestName
+    const isSameRequest =
+      last?.requestText === requestText && last.requestName === requestName
     if (isSameRequest && last.method === method && last.args.matches(args)) return last
-    const gist = this.gist.numberOf(this.gistOf(event, answers))
+    const summary = this.summary.numberOf(this.summaryOf(event, requestText))
     const cached = {
       method,
       args: new Fields(args),
-      answers,
+      requestText,
       requestName,
-      gist,
+      summary,
       detail: null,
       rows: new Map(),
     }

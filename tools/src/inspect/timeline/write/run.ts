@@ -548,11 +548,12 @@ export class RunBuilder {
       nodeTerm: this.logs.terms.toArray(),
       nodeKind: this.logs.kinds.toArray(),
     }
-    const { short, detail, gist, message, state } = this.rowTexts
+    const { short, detail, summary, message, state } = this.rowTexts
     return packColumns(columns, {
       short,
       detail,
-      gist,
+      // The pages of earlier releases, which we can compare with, use this name.
+      gist: summary,
       message,
       state,
       nodeCommand: this.logs.commands,

@@ -11,7 +11,7 @@ import {
 } from '../../../base/testlog/command.ts'
 import { formatPosition } from '../../../base/testlog/entry.ts'
 import { eventSpecificFields } from '../../../base/testlog/event.ts'
-import type { AnsweredRequest } from '../../../base/testlog/requests.ts'
+import type { MatchedRequest } from '../../../base/testlog/requests.ts'
 import { isHeartbeat, rpcFamily } from '../../../base/testlog/rpc.ts'
 import { stringifyValue } from '../../../base/testlog/text.ts'
 import type { LoggedEntry, Rpc, RunEvent } from '../../logs/shared/event.ts'
@@ -28,11 +28,11 @@ const MIN_LINE_LENGTH = 21
 const MAX_DETAIL_LENGTH = 24
 const MAX_CLIENT_DETAIL_LENGTH = 16
 
-/** @param request the request that the event's reply answers. */
+/** @param request the request that the event's reply is for. */
 export function shortDetail(
   event: RunEvent,
   changeAt: MembershipChangeLookup,
-  request?: AnsweredRequest,
+  request?: MatchedRequest,
 ): string {
   const { rpc, entries, command, skippedRetryOf } = event
   switch (event.event) {
@@ -60,8 +60,8 @@ export function shortDetail(
   }
 }
 
-/** Adds which request a reply answers, and where the follower says that they conflict. */
-function replyDetail({ args }: Rpc, detail: string, request?: AnsweredRequest): string {
+/** Adds which request a reply is for, and where the follower says that they conflict. */
+function replyDetail({ args }: Rpc, detail: string, request?: MatchedRequest): string {
   const { success, conflictIndex, conflictTerm } = args
   const hint =
     success === false && conflictIndex
@@ -69,12 +69,14 @@ function replyDetail({ args }: Rpc, detail: string, request?: AnsweredRequest): 
       : ''
   // Both have to fit, and only the preceding entry explains a conflict.
   const isCheck = hint !== '' && request?.prevLogIndex !== undefined
-  const asked = isCheck ? `after ${request.prevLogIndex}` : request && shortName(request)
-  const parts = isCheck ? [asked, hint, detail] : [detail, asked, hint]
+  const requestText = isCheck
+    ? `after ${request.prevLogIndex}`
+    : request && shortName(request)
+  const parts = isCheck ? [requestText, hint, detail] : [detail, requestText, hint]
   return parts.filter(Boolean).join(', ')
 }
 
-function shortName({ name, ageMs }: AnsweredRequest): string {
+function shortName({ name, ageMs }: MatchedRequest): string {
   return `for ${name}${ageMs === undefined ? '' : `, ${ageMs} ms ago`}`
 }
 
@@ -104,7 +106,7 @@ function factsOf(
   const { entries, prevLogIndex, prevLogTerm, leaderCommit } = rpc.args
   const { lastLogIndex, lastLogTerm, lastIncludedIndex, installed, received } = rpc.args
   const first = typeof prevLogIndex === 'number' ? prevLogIndex + 1 : 0
-  // The follower's answer depends on this entry. It goes first, so that it is never cut.
+  // The follower's reply depends on this entry. It goes first, so that it is never cut.
   const after = `after ${formatPosition(first - 1, prevLogTerm)}`
   if (isHeartbeat(rpc)) {
     const commit = leaderCommit ? `commit ${stringifyValue(leaderCommit)}` : ''

@@ -65,7 +65,7 @@ async function measureOverflow(page: Page): Promise<TextOverflow> {
   return page.locator('.printout').evaluate((allRows: HTMLElement) => {
     allRows.style.display = 'block'
     const texts = [
-      ...allRows.querySelectorAll<HTMLElement>('.lines, .words, .words .gist'),
+      ...allRows.querySelectorAll<HTMLElement>('.lines, .words, .words .field-summary'),
     ]
     const clipped = texts.filter(
       (text) =>

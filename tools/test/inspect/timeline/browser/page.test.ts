@@ -304,7 +304,9 @@ describe('unknown names', () => {
     )
     const page = await open(`${await writeTimelinePage('unheard of', log)}#e=2`)
     expect(await textOf(selectedRow(page).locator('.kind'))).toBe('lease')
-    expect(await textOf(selectedRow(page).locator('.gist'))).toBe('lastIncludedIndex 4')
+    expect(await textOf(selectedRow(page).locator('.field-summary'))).toBe(
+      'lastIncludedIndex 4',
+    )
     expect(await textOf(page.locator('.mark.begins'))).toBe('smoke')
     await page.getByText('What am I looking at?').click()
     expect(await textOf(page.locator('.legend'))).toContain('InstallSnapshot')

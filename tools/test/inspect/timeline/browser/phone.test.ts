@@ -91,9 +91,9 @@ describe('large values', () => {
   test('many entries are summarized in the row, and expandable in the panel', async () => {
     const page = await open(`${manyEntriesUrl}#hb=1&look=lanes&q=appends+entries+1–40`)
     await page.keyboard.press('n')
-    const gist = selectedRow(page).locator('.gist')
-    expect(await textOf(gist)).toMatch(/^\+40 \[set key1 value .* …\]$/)
-    expect((await textOf(gist)).length).toBeLessThan(90)
+    const summary = selectedRow(page).locator('.field-summary')
+    expect(await textOf(summary)).toMatch(/^\+40 \[set key1 value .* …\]$/)
+    expect((await textOf(summary)).length).toBeLessThan(90)
     const expander = page.locator('.fields .unfolding')
     expect(await textOf(expander.locator('summary'))).toMatch(/^40 items \[\{"index":1,/)
     expect(await expander.locator('li').count()).toBe(0)

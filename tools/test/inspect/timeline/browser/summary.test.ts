@@ -23,10 +23,12 @@ function elected(server: number, term: number): object {
   return { event: 'role', role: 'Leader', server, term, msg: `<i>wins</i> ${term}` }
 }
 
-test('a timeline opens on its story, and Back undoes a jump', async () => {
+test('a timeline opens on its summary, and Back undoes a jump', async () => {
   const viewport = { width: 1280, height: 800 }
-  const page = await open(await writeTimelinePage('story', eventfulLog()), { viewport })
-  const moments = page.locator('.story .moment')
+  const page = await open(await writeTimelinePage('summary', eventfulLog()), {
+    viewport,
+  })
+  const moments = page.locator('.moments .moment')
   const marks = await page.locator('.strip canvas').getAttribute('data-marks')
   expect(Number(marks)).toBe(await moments.count())
   await moments.filter({ hasText: 'crashed' }).click()
@@ -66,7 +68,7 @@ test('a failing page leaves two thirds of a phone’s screen for its content', a
   expect(await page.getByLabel('Hide heartbeats').isVisible()).toBe(true)
 })
 
-test('the terms are one click away, and s returns to the story', async () => {
+test('the terms are one click away, and s returns to the key moments', async () => {
   const page = await open(await writeTimelinePage('summary', eventfulLog()))
   await page.locator('.terms > summary').click()
   const terms = page.locator('.term-list li > button')

@@ -3,7 +3,7 @@ import type { LogLine } from '../findings.ts'
 import { type Cause, joinCauses } from './explainer.ts'
 
 type RequestOutcome =
-  'pending' | 'lost' | 'rejected' | 'replyLost' | 'unanswered' | 'granted'
+  'pending' | 'lost' | 'rejected' | 'replyLost' | 'noReply' | 'granted'
 
 interface Request {
   readonly candidate: number
@@ -22,7 +22,7 @@ const OUTCOME_LABELS: readonly (readonly [RequestOutcome, string, string])[] = [
   ['lost', 'request was lost', 'requests were lost'],
   ['rejected', 'request was rejected', 'requests were rejected'],
   ['replyLost', 'reply was lost', 'replies were lost'],
-  ['unanswered', 'request got no reply in time', 'requests got no reply in time'],
+  ['noReply', 'request got no reply in time', 'requests got no reply in time'],
 ]
 
 export class Ballots {
@@ -82,7 +82,7 @@ export class Ballots {
   private endCampaign(candidate: number, interruption: Cause | null): void {
     for (const request of this.activeRequests.get(candidate)?.values() ?? []) {
       if (interruption) request.interruption = interruption
-      else if (request.outcome === 'pending') request.outcome = 'unanswered'
+      else if (request.outcome === 'pending') request.outcome = 'noReply'
     }
     this.activeRequests.delete(candidate)
   }
@@ -102,7 +102,7 @@ function whyItLost(requests: readonly Request[]): Cause | undefined {
   const interruption = requests.findLast((request) => request.interruption)?.interruption
   const failures = describeFailures(requests)
   const granted = requests.filter(({ outcome }) => outcome === 'granted')
-  // With its own vote, half of those that it asked should have been enough.
+  // With its own vote, half of its requests should have been enough.
   if (2 * granted.length < requests.length)
     return interruption?.text.includes('crashed')
       ? interruption

@@ -243,7 +243,7 @@ class HashicorpParser implements StreamParser {
       Object.assign(facts, { event: 'note', startsFrom: origin })
   }
 
-  /** Which leader fell silent, or which peer doesn't answer. */
+  /** Which leader fell silent, or which peer doesn't reply. */
   #readPeer(msg: string, facts: Facts): void {
     if (facts.role !== undefined) this.#failures.clear()
     if (facts.clue?.kind === 'timeout') {

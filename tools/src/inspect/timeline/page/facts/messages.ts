@@ -5,7 +5,7 @@ import { EVENT, NONE, type Timeline } from '../timeline.ts'
 
 const replyRows = new WeakMap<Timeline, Map<number | undefined, number>>()
 
-/** The row at which a request was first answered, or NONE. */
+/** The row of the first reply to a request, or NONE. */
 export function replyTo(timeline: Timeline, request: number): number {
   let byRpc = replyRows.get(timeline)
   if (!byRpc) {
@@ -36,7 +36,7 @@ export function lastReply(timeline: Timeline, lane: number, end: number): number
 }
 
 /** The arrivals of the client requests that a server never replied to since it started. */
-export function unansweredRequests(timeline: Timeline, lane: number): number[] {
+export function requestsWithoutReply(timeline: Timeline, lane: number): number[] {
   const waiting = new Map<number | undefined, number>()
   for (const row of timeline.laneRows[lane] ?? []) {
     const event = timeline.event[row]

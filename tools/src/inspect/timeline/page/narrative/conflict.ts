@@ -10,7 +10,7 @@ import { pluralize } from '../../../../base/testlog/plural.ts'
 import { capitalize } from '../../../../base/testlog/text.ts'
 import { citedOperation, type FaultyStart } from '../../page-format.ts'
 import { citedRow } from '../facts/citations.ts'
-import { unansweredRequests } from '../facts/messages.ts'
+import { requestsWithoutReply } from '../facts/messages.ts'
 import { trigger } from '../facts/servers.ts'
 import { EVENT, NONE, type Timeline } from '../timeline.ts'
 import { type Clue, clue, logEnd, messageAt, msBetween, standing } from './clue.ts'
@@ -71,7 +71,7 @@ function cluesFor(
     case 'change':
       return changeClues(timeline, timeline.laneOfServer(citation.server), end)
     case 'unanswered':
-      return unansweredClues(timeline, timeline.laneOfServer(citation.server))
+      return missingReplyClues(timeline, timeline.laneOfServer(citation.server))
     case 'operation':
       return operationClues(timeline, citation)
     case 'exception':
@@ -137,8 +137,8 @@ function responder(timeline: Timeline, sent: number): string {
   return `${serverNames(timeline, [lane])}, ${standing(timeline, sent)}, answered ${applied}`
 }
 
-function unansweredClues(timeline: Timeline, lane: number): Clue[] {
-  const [row, ...more] = unansweredRequests(timeline, lane)
+function missingReplyClues(timeline: Timeline, lane: number): Clue[] {
+  const [row, ...more] = requestsWithoutReply(timeline, lane)
   if (row === undefined) return []
   const others =
     more.length > 0 ? `, or to ${pluralize(more.length, 'later request')}` : ''

@@ -1,4 +1,4 @@
-/** The leaders in a story, and the campaigns that led nowhere. */
+/** The leaders of a run, and the campaigns that led nowhere. */
 
 import { escapeControlChars } from '../../../logs/shared/text.ts'
 import { FLAG } from '../../page-format.ts'

@@ -148,13 +148,14 @@ function commitClue(timeline: Timeline, row: number, index: number): Clue {
     counted.length === 0
       ? 'no member'
       : `${isMajority ? '' : 'only '}${listIds('server', counted)} of ${members.length}`
-  const mistaken = [...(creditedAt(timeline, row, index) ?? [])]
+  const overcounted = [...(creditedAt(timeline, row, index) ?? [])]
     .filter(([id]) => !isMajority && !counted.includes(id))
     .map(
       ([id, match]) =>
         `${match} for ${members.includes(id) ? 'server' : 'non-member'} ${id}`,
     )
-  const belief = mistaken.length > 0 ? `. Its matchIndex was ${listWords(mistaken)}` : ''
+  const belief =
+    overcounted.length > 0 ? `. Its matchIndex was ${listWords(overcounted)}` : ''
   return say(
     `${predicate}${timeline.isLeader(row) ? '' : cause}, when ${holders} had it${belief}`,
   )

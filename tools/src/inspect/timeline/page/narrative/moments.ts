@@ -1,4 +1,4 @@
-/** The moments of a story, how repeats collapse, and the words that they share. */
+/** The key moments of a run, how repeats collapse, and the words that they share. */
 
 import { capitalize } from '../../../../base/testlog/text.ts'
 import { laneLabel } from '../labels.ts'

@@ -81,8 +81,8 @@ function messageClue(timeline: Timeline, rows: readonly number[]): Clue {
     timeline.hasLogs && client === NONE
       ? ` whose log ${logEnd(timeline, timeline.lane[reply] ?? 0, reply)}`
       : ''
-  const answer = `${authorName(timeline, reply)}, ${standing(timeline, reply)}${log}, replied: ${rowText(timeline, reply)[1]}`
-  return { row, text: `${sender} ${sent}. ${answer}` }
+  const replyText = `${authorName(timeline, reply)}, ${standing(timeline, reply)}${log}, replied: ${rowText(timeline, reply)[1]}`
+  return { row, text: `${sender} ${sent}. ${replyText}` }
 }
 
 /** Why a server lacks an entry that the leader believes it has. */
