@@ -264,18 +264,19 @@ test('a change that is too long or no longer applies is rejected', {
   await expect(decodeChange(change?.packed ?? '', 3)).rejects.toThrow('does not apply')
 })
 
-test.each(Object.entries(SKELETONS))(
-  'the exercise skeleton for part %s loads',
-  async (number, skeleton) => {
-    const part = Number(number)
+for (const [number, skeleton] of Object.entries(SKELETONS)) {
+  const part = Number(number)
+  // A part with a service has many more files to compile.
+  const tags = loadedPart(part).lab.clients ? ['slow'] : []
+  test(`the exercise skeleton for part ${part} loads`, { tags }, async () => {
     expect(skeleton).toContain("throw new Error('not yet: ")
     const sources = {
       ...(await loadSources(part)),
       [`part${part}/src/raft.ts`]: skeleton,
     }
     expect(await new WorkerClient(part, sources, inProcessPort).check()).toBeNull()
-  },
-)
+  })
+}
 
 test('calling an unimplemented method reports its name', async () => {
   const { edited } = await editedPart(1, originalSource(1), SKELETONS[1] ?? '')

@@ -87,12 +87,13 @@ export class Traffic {
 
   private add(rpc: Rpc, now: number, arrivesAt: number): MessageInFlight {
     const { from, to, method, kind } = rpc
-    const type = { from, to, message: kind === 'reply' ? `${method}Reply` : method }
-    const typeKey = messageKey({ ...type, nth: 0 })
+    const name = kind === 'reply' ? `${method}Reply` : method
+    const typeKey = `${from},${to},${name}`
     const nth = (this.counts.get(typeKey) ?? 0) + 1
     this.counts.set(typeKey, nth)
+    const id = { from, to, message: name, nth }
     const start = { at: now, fraction: 0 }
-    const message = { id: { ...type, nth }, rpc, start, arrivesAt, lostAt: null }
+    const message = { id, rpc, start, arrivesAt, lostAt: null }
     this.messages.push(message)
     return message
   }

@@ -16,21 +16,17 @@ import {
   NONE,
   type Timeline,
 } from '../../../src/inspect/timeline/page/timeline.ts'
-import { eventfulLog } from '../logs/real-logs.ts'
+import { eventfulPage } from './eventful-page.ts'
 import { logOf, pageOf } from './logs.ts'
 
 let timeline: Timeline
 let raw: RawLines
 
 beforeEach(async () => {
-  timeline ??= await loadTimeline()
-})
-
-async function loadTimeline(): Promise<Timeline> {
-  const page = await pageOf(eventfulLog())
+  const page = await eventfulPage()
+  timeline = page.timeline
   raw = page.raw
-  return page.timeline
-}
+})
 
 /** The first row at or after `from` whose message contains this text. */
 function findRow(message: string, from = 0): number {

@@ -2,7 +2,8 @@ import { expect, test } from 'vitest'
 import { rowText } from '../../../src/inspect/timeline/page/labels.ts'
 import { rowAtTime, storyOf } from '../../../src/inspect/timeline/page/story.ts'
 import { beginFault } from '../../../src/sim/simulator/faults/index.ts'
-import { currentLeader, eventfulLog, realLog } from '../logs/real-logs.ts'
+import { currentLeader, realLog } from '../logs/real-logs.ts'
+import { eventfulPage } from './eventful-page.ts'
 import { logOf, pageOf } from './logs.ts'
 
 const START = { event: 'test-start', servers: 3 }
@@ -34,7 +35,7 @@ async function tell(log: string): Promise<string[]> {
 }
 
 test('a summary has the faults, leaders, lost entries and recoveries in order', async () => {
-  const { timeline } = await pageOf(eventfulLog())
+  const { timeline } = await eventfulPage()
   const moments = storyOf(timeline)
   expect(moments.map(({ text }) => text).join('\n')).toMatch(
     new RegExp(

@@ -21,6 +21,7 @@ import { readHash, writeHash } from '../../../src/inspect/timeline/page/url-hash
 import { UNRECOGNIZED } from '../../../src/inspect/timeline/page-format.ts'
 import { slugify } from '../../../src/inspect/timeline/write/file-names.ts'
 import { eventfulLog, realLog } from '../logs/real-logs.ts'
+import { eventfulPage } from './eventful-page.ts'
 import { logOf, pageOf } from './logs.ts'
 
 const start = { event: 'test-start', servers: 3 }
@@ -235,7 +236,7 @@ describe('state', () => {
   })
 
   test('logs and states agree at every row of a real run', async () => {
-    const { timeline } = await pageOf(eventfulLog())
+    const { timeline } = await eventfulPage()
     let compared = 0
     for (let row = 0; row < timeline.rows; row += 1) {
       for (const lane of timeline.header.lanes.keys()) {
@@ -266,10 +267,10 @@ describe('filters', () => {
     applyFilters(timeline, { ...NO_FILTERS, ...filters })
 
   test.each([
-    ['is marked', (log: string) => log],
-    ['is not marked', (log: string) => log.replaceAll(',"teardown":true', '')],
-  ])('a teardown that %s is hidden by default, but a crash is not', async (_, edit) => {
-    const { timeline } = await pageOf(edit(eventfulLog()))
+    ['is marked', eventfulPage],
+    ['is not marked', () => pageOf(eventfulLog().replaceAll(',"teardown":true', ''))],
+  ])('a teardown that %s is hidden by default, but a crash is not', async (_, load) => {
+    const { timeline } = await load()
     const stopsShown = (filters: Partial<Filters>) =>
       filterRows(timeline, filters).rows.filter(
         (row) => timeline.message.at(row) === 'becomes Dead',
@@ -278,7 +279,7 @@ describe('filters', () => {
   })
 
   test('hidden events are counted by reason, and the counts add up', async () => {
-    const { timeline } = await pageOf(eventfulLog())
+    const { timeline } = await eventfulPage()
     const filtered = filterRows(timeline, {
       text: 'set',
       onlyFound: true,
