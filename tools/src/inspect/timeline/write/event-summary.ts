@@ -108,6 +108,7 @@ function summarizeRpc(rpc: Omit<Rpc, 'id'>, changeAt?: MembershipChangeLookup): 
     parts.push(`after entry ${indexAndTerm(prevLogIndex, prevLogTerm)}`)
   }
   if (isHandover === true) parts.push('leadership transfer')
+  if (Object.keys(rest).length === 0) return parts.join(', ')
   const others = withoutEnvelope(rest)
   return [...parts, ...(summarizeSnapshot(others) ?? formatFields(others))].join(', ')
 }
