@@ -1,8 +1,9 @@
 /** The reasons why a server that is handed a command doesn't append it. */
 
-interface Explanation {
+export interface Explanation {
   readonly title: string
   readonly text: string
+  /** The section of the paper; null if the paper doesn't cover it. */
   readonly paper: string | null
 }
 

@@ -1,9 +1,8 @@
 import { capitalize } from 'tools/testlog/text'
-import { button } from 'tools/timeline/page/dom'
+import { button, setText } from 'tools/timeline/page/dom'
 import type { UntimedAction } from '../sim/action.ts'
 import type { Run } from '../sim/simulation.ts'
 import { healingActions } from './shortcuts.ts'
-import { setText } from './svg.ts'
 
 /** The two buttons that a newcomer needs: take the leader down, and undo every fault. */
 export class FaultButtons {

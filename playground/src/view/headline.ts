@@ -1,7 +1,6 @@
-import { button, h } from 'tools/timeline/page/dom'
+import { button, h, setText } from 'tools/timeline/page/dom'
 import type { PlayEvent, Run } from '../sim/simulation.ts'
 import { describeEvent } from './format.ts'
-import { setText } from './svg.ts'
 
 /** The latest event that someone watching from the back of the room should know of. */
 export class Headline {

@@ -1,7 +1,6 @@
-import { button, h } from 'tools/timeline/page/dom'
+import { button, h, setText } from 'tools/timeline/page/dom'
 import type { Lecture } from '../sim/lecture.ts'
 import { SCENES } from '../sim/scenes.ts'
-import { setText } from './svg.ts'
 
 export interface LectureActions {
   readonly back: () => void

@@ -1,12 +1,11 @@
 import { describeEntry } from 'tools/testlog/entry'
 import { informativeArgs } from 'tools/testlog/rpc'
 import { clip } from 'tools/testlog/text'
-import { button, h } from 'tools/timeline/page/dom'
+import { button, definition, h, setText } from 'tools/timeline/page/dom'
 import type { UntimedAction } from '../sim/action.ts'
 import type { Run } from '../sim/simulation.ts'
 import { findInFlight, type MessageId, type MessageInFlight } from '../sim/traffic.ts'
 import { describeMessage, formatTime } from './format.ts'
-import { setText } from './svg.ts'
 
 /** One heartbeat interval, so a few presses outlast an election timeout. */
 const DELAY_MS = 100
@@ -86,7 +85,7 @@ export class MessagePanel {
     if (!message) return
     this.fieldList.replaceChildren(
       ...Object.entries(informativeArgs(message.rpc)).map(([name, value]) =>
-        h('div', {}, h('dt', {}, name), h('dd', {}, formatField(name, value))),
+        definition(name, formatField(name, value)),
       ),
     )
   }

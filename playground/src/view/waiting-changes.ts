@@ -1,7 +1,6 @@
-import { h } from 'tools/timeline/page/dom'
+import { h, setText } from 'tools/timeline/page/dom'
 import type { Run } from '../sim/simulation.ts'
 import type { Outage, WaitingChange } from '../sim/waiting-changes.ts'
-import { setText } from './svg.ts'
 
 /** Lists the membership changes that haven't committed, each with the reason. */
 export class WaitingChangeList {

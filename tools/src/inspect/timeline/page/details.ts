@@ -161,7 +161,7 @@ function rpcSection(
   for (let at = 0; at < timeline.rows; at += 1)
     if (timeline.rpc[at] === rpc) rows.push(at)
   const sentAt = timeline.times[rows[0] ?? 0] ?? 0
-  const method = timeline.header.methods[timeline.method[row] ?? 0] ?? ''
+  const method = timeline.methodName(row)
   const steps = rows.map((step) =>
     rpcStep(timeline, step, step === row, sentAt, actions),
   )

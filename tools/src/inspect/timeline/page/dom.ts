@@ -57,3 +57,13 @@ export function setAttributes(element: Element, attributes: Attributes): void {
     if (element.getAttribute(name) !== text) element.setAttribute(name, text)
   }
 }
+
+/** Rewriting an unchanged text would disturb a click or the focus. */
+export function setText(element: Element, text: string): void {
+  if (element.textContent !== text) element.textContent = text
+}
+
+/** A name and its value, for a `dl`. */
+export function definition(name: string, value: string | number = '–'): HTMLElement {
+  return h('div', {}, h('dt', {}, name), h('dd', {}, String(value)))
+}

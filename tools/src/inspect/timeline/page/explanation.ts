@@ -194,7 +194,7 @@ function ruleForPartialLog(timeline: Timeline, row: number): RuleName | null {
 }
 
 function toRpc(timeline: Timeline, row: number, args: Args): Rpc {
-  const method = timeline.header.methods[timeline.method[row] ?? 0] ?? ''
+  const method = timeline.methodName(row)
   const kind = timeline.has(row, FLAG.reply) ? 'reply' : 'request'
   // No rule depends on the sender or the receiver.
   return { id: '', method, kind, from: NONE, to: NONE, args }

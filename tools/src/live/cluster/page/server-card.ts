@@ -1,4 +1,4 @@
-import { button, h } from '../../../inspect/timeline/page/dom.ts'
+import { button, definition, h, setText } from '../../../inspect/timeline/page/dom.ts'
 import { usableControls } from '../controls.ts'
 import type { MembershipState } from '../membership.ts'
 import type { ServerView } from '../page-data.ts'
@@ -100,13 +100,13 @@ export class ServerCard {
     this.showMembership(standing)
     this.addressLabel.textContent = `${address}${pid === null ? '' : ` · pid ${pid}`}`
     this.indexList.replaceChildren(
-      definitionPair('last', status?.log.last),
-      definitionPair('committed', status?.commitIndex),
-      definitionPair('applied', status?.lastApplied),
+      definition('last', status?.log.last),
+      definition('committed', status?.commitIndex),
+      definition('applied', status?.lastApplied),
     )
-    setLabel(this.killButton, isDown ? 'Restart' : 'Kill −9')
-    setLabel(this.pauseButton, processState === 'paused' ? 'Resume' : 'Pause')
-    setLabel(this.isolateButton, isBlocked ? 'Reconnect' : 'Disconnect')
+    setText(this.killButton, isDown ? 'Restart' : 'Kill −9')
+    setText(this.pauseButton, processState === 'paused' ? 'Resume' : 'Pause')
+    setText(this.isolateButton, isBlocked ? 'Reconnect' : 'Disconnect')
     const usable = usableControls(server, peers)
     this.pauseButton.disabled = !usable.pauseOrResume
     this.isolateButton.disabled = !usable.isolateOrReconnect
@@ -212,13 +212,4 @@ function describeState(
   const { role, term, blocked } = status
   const problem = blocked ? ', disconnected' : isStalled ? ', no quorum' : ''
   return `${role}, term ${term}${problem}`
-}
-
-function definitionPair(name: string, value: number | undefined): HTMLElement {
-  return h('div', {}, h('dt', {}, name), h('dd', {}, String(value ?? '–')))
-}
-
-/** Rewriting an unchanged label would disturb a click or the focus. */
-function setLabel(element: HTMLButtonElement, text: string): void {
-  if (element.textContent !== text) element.textContent = text
 }
