@@ -65,7 +65,9 @@ export class SyntheticLog {
         this.replaceLeader()
         termStart = this.flushedCount + this.lines.length
       }
-      if (this.lines.length > 500) yield this.flush(count)
+      // The last chunk must have room for the end of the test.
+      const isLast = this.flushedCount + this.lines.length >= count
+      if (this.lines.length > 500 && !isLast) yield this.flush(count)
     }
     this.lines.length = count - this.flushedCount - 1
     this.addLine({
