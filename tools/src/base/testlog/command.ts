@@ -79,8 +79,8 @@ export function describeCondition(condition: unknown): string {
 export function operationIn(
   args: Readonly<Record<string, unknown>>,
 ): Record<string, unknown> | null {
-  const operation = Object(args.operation ?? args.asked)
-  return typeof operation.op === 'string' ? operation : null
+  const operation = (args.operation ?? args.asked) as Record<string, unknown> | undefined
+  return typeof operation?.op === 'string' ? operation : null
 }
 
 /**

@@ -1,5 +1,6 @@
 /** Describes log entries: their commands, configurations and positions. */
 import { describeCommand } from './command.ts'
+import type { LoggedEntry } from './event.ts'
 import { stringifyValue } from './text.ts'
 
 export interface MemberChange {
@@ -9,8 +10,7 @@ export interface MemberChange {
 
 /** The server IDs in a log entry's configuration, or null if it has no valid one. */
 export function entryMembers(entry: object | null | undefined): number[] | null {
-  const { configuration } = (entry ?? {}) as { configuration?: { members?: unknown } }
-  const members = configuration?.members
+  const members: unknown = (entry as LoggedEntry | null)?.configuration?.members
   if (!Array.isArray(members)) return null
   const ids = members.map((member) => member?.id)
   return ids.every((id) => typeof id === 'number') ? ids : null

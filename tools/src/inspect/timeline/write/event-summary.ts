@@ -129,8 +129,8 @@ function summarizeHttp({
 
 /** Drops the fields that identify a message's sender, except for its cluster ID. */
 function withoutEnvelope(args: Rpc['args']): Rpc['args'] {
-  const { sender: _sender, to: _to, senderLog, header, ...rest } = args
-  if (senderLog === undefined) return args
+  if (args.senderLog === undefined) return args
+  const { sender: _sender, to: _to, senderLog: _log, header, ...rest } = args
   const { cluster } = Object(header)
   return cluster ? { ...rest, cluster } : rest
 }
@@ -184,9 +184,12 @@ function summarizeEntries(
 ): string {
   const shown: string[] = []
   let totalLength = 0
-  const listed = entries
-    .slice(0, MAX_COMMANDS)
-    .map((entry, i) => ({ ...entry, index: firstIndex + i }))
+  const listed = entries.slice(0, MAX_COMMANDS).map((entry, i) => ({
+    index: firstIndex + i,
+    term: entry?.term,
+    command: entry?.command,
+    configuration: entry?.configuration,
+  }))
   const isText = ({ command }: Partial<LoggedEntry>) =>
     typeof command === 'string' && !isOperation(command)
   // Beside our own words, a command such as 3 would read as part of them.
