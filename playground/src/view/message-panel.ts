@@ -1,4 +1,4 @@
-import { describeEntry } from 'tools/testlog/entry'
+import { describeListedEntry } from 'tools/testlog/entry'
 import { informativeArgs } from 'tools/testlog/rpc'
 import { clip } from 'tools/testlog/text'
 import { button, definition, h, setText } from 'tools/timeline/page/dom'
@@ -100,5 +100,5 @@ function formatField(name: string, value: unknown): string {
 }
 
 function formatEntry(entry: { term?: number; command?: unknown } | null): string {
-  return `${describeEntry(entry)} t${entry?.term}`
+  return `${describeListedEntry(entry)} t${entry?.term}`
 }

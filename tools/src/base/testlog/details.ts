@@ -1,12 +1,7 @@
 /** The fields that follow an event's message in the terminal. */
 
-import {
-  describeCommand,
-  describeOperation,
-  operationIn,
-  parseOperation,
-} from './command.ts'
-import { describeMembers, entryMembers } from './entry.ts'
+import { describeOperation, operationIn, parseOperation } from './command.ts'
+import { describeListedEntry } from './entry.ts'
 import {
   eventSpecificFields,
   isKnownEvent,
@@ -217,9 +212,7 @@ function describeEntries(entries: readonly unknown[]): string {
     : MAX_ENTRIES
   const shown = entries.slice(0, limit).map((entry) => {
     if (!isEntry(entry)) return describeValue(entry)
-    const ids = entryMembers(entry)
-    const text = ids ? `(${describeMembers(ids)})` : describeCommand(entry.command)
-    return `${shorten(text)}@t${entry.term}`
+    return `${shorten(describeListedEntry(entry))}@t${entry.term}`
   })
   const omittedCount = entries.length - shown.length
   return `[${[...shown, ...(omittedCount > 0 ? [`… ${omittedCount} more`] : [])].join(', ')}]`

@@ -40,13 +40,12 @@ export function describeMembers(
   return changes.join(', ') || `members ${ids.join(', ') || 'none'}`
 }
 
-/** An entry's command or its members. @param before the previous members, if known. */
-export function describeEntry(
+/** An entry's command, or its members in parentheses, for a list of entries. */
+export function describeListedEntry(
   entry: { readonly command?: unknown } | null,
-  before?: readonly number[],
 ): string {
   const ids = entryMembers(entry)
-  return ids ? describeMembers(ids, before) : describeCommand(entry?.command)
+  return ids ? `(${describeMembers(ids)})` : describeCommand(entry?.command)
 }
 
 /** Such as `3@t1`, or only the index if the term is unknown. */
