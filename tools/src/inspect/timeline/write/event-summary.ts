@@ -189,7 +189,7 @@ function summarizeEntries(
     term: entry?.term,
     command: entry?.command,
     configuration: entry?.configuration,
-  }))
+  })) as LoggedEntry[]
   const isText = ({ command }: Partial<LoggedEntry>) =>
     typeof command === 'string' && !isOperation(command)
   // Beside our own words, a command such as 3 would read as part of them.
