@@ -8,8 +8,15 @@ import { parseHeadings, parseLinks } from '../../../src/base/markdown/read.ts'
 
 const ROOT = join(import.meta.dirname, '../../../..')
 
-function anchorsIn(text: string): string[] {
-  return parseHeadings(text).map((heading) => headingAnchor(heading.text))
+/** Hundreds of links point into the same few chapters. */
+const anchorsByFile = new Map<string, string[]>()
+
+function anchorsIn(file: string): string[] {
+  const anchors =
+    anchorsByFile.get(file) ??
+    parseHeadings(readFileSync(file, 'utf8')).map(({ text }) => headingAnchor(text))
+  anchorsByFile.set(file, anchors)
+  return anchors
 }
 
 /** What is wrong with a link, or null. */
@@ -34,7 +41,7 @@ function checkLink(file: string, target: string): string | null {
   // A fragment with "=" holds a page's initial state, not a heading.
   if (anchor === undefined || anchor.includes('=') || !targetFile.endsWith('.md'))
     return null
-  const hasAnchor = anchorsIn(readFileSync(targetFile, 'utf8')).includes(anchor)
+  const hasAnchor = anchorsIn(targetFile).includes(anchor)
   return hasAnchor ? null : `points to a missing heading "${anchor}"`
 }
 
