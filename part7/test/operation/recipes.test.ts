@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Runs the documented recovery commands against stand-ins for each platform. */
 import { spawnSync } from 'node:child_process'
 import {

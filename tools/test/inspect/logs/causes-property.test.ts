@@ -1,3 +1,4 @@
+// @module-tag slow
 /** A filter or a wrong clock may hide a cause or an outage, but never falsifies one. */
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'

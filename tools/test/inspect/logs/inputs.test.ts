@@ -1,3 +1,4 @@
+// @module-tag slow
 import { readdirSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'

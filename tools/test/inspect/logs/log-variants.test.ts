@@ -1,3 +1,4 @@
+// @module-tag slow
 /** However a log was saved or copied, it must produce the same timeline. */
 
 import { readdirSync } from 'node:fs'
@@ -215,9 +216,7 @@ describe('lines wrapped by a terminal', () => {
     }
   })
 
-  test('are joined with the trailing space that the terminal dropped', {
-    tags: 'slow',
-  }, async () => {
+  test('are joined with the trailing space that the terminal dropped', async () => {
     const { runs } = await displayOf(GO_LOG)
     for (let width = 50; width < 90; width += 1) {
       const copied = wrapAt(width)(GO_LOG).replaceAll(/ +$/gm, '')

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** However a cluster's logs were saved, they give the same leaders and the same verdict. */
 import fc from 'fast-check'
 import { expect } from 'vitest'

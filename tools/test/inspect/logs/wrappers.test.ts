@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, test } from 'vitest'
 import { PROSE_NOTE } from '../../../src/inspect/logs/read/formats/prose.ts'
 import {

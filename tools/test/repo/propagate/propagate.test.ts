@@ -1,3 +1,4 @@
+// @module-tag slow
 import { execFileSync } from 'node:child_process'
 import * as fs from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -133,7 +134,7 @@ describe('a merge', () => {
   })
 })
 
-describe('in a checkout', { tags: 'slow' }, () => {
+describe('in a checkout', () => {
   const PARTS = ['part1', 'part2', 'part3']
   const [FIRST, SECOND, THIRD] = PARTS.map((part) => `${part}/src/raft.ts`) as [
     string,

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** The site's link to the repository and its clone commands. */
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
