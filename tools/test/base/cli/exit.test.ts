@@ -1,10 +1,9 @@
+// @module-tag slow
 import { execa } from 'execa'
 import { expect, test } from 'vitest'
 import { ROOT } from '../../../src/base/cli/root.ts'
 
-test('only a denied path in the clone gets advice about sudo', {
-  tags: 'slow',
-}, async () => {
+test('only a denied path in the clone gets advice about sudo', async () => {
   const script = `const { runMain } = await import('./tools/src/base/cli/exit.ts')
     for (const path of ['timelines/part1', '../elsewhere']) {
       const error = Object.assign(new Error(path), { code: 'EACCES', syscall: 'mkdir', path })

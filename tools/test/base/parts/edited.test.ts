@@ -1,3 +1,4 @@
+// @module-tag slow
 import { execFileSync } from 'node:child_process'
 import {
   existsSync,
@@ -56,31 +57,24 @@ test.each([
   ['staged', true, ['add .']],
   ['committed', true, ['add .', COMMIT]],
   ['staged', false, ['add .']],
-])(
-  'a command undoes an edit that is %s (upstream: %s)',
-  { tags: 'slow' },
-  (_, hasUpstream, steps) => {
-    const { cwd, git } = newRepository()
-    const [edited, added] = [
-      join(cwd, 'part1/src/raft.ts'),
-      join(cwd, 'part1/src/new.ts'),
-    ]
-    const command = () => undoCommand(cwd, 'part1/src')
-    writeFileSync(edited, 'ours')
-    for (const step of ['add .', COMMIT, 'branch ours']) git(step)
-    if (hasUpstream) git('branch -q --set-upstream-to ours')
-    writeFileSync(added, 'theirs')
-    expect(command()).toBeNull()
-    writeFileSync(edited, 'an experiment')
-    for (const step of steps) git(step)
-    git(`${command()?.replace(/^git /, '')}`)
-    expect(command()).toBeNull()
-    // As a later chapter would.
-    git('restore part1')
-    expect(readFileSync(edited, 'utf8')).toBe('ours')
-    expect(existsSync(added)).toBe(true)
-  },
-)
+])('a command undoes an edit that is %s (upstream: %s)', (_, hasUpstream, steps) => {
+  const { cwd, git } = newRepository()
+  const [edited, added] = [join(cwd, 'part1/src/raft.ts'), join(cwd, 'part1/src/new.ts')]
+  const command = () => undoCommand(cwd, 'part1/src')
+  writeFileSync(edited, 'ours')
+  for (const step of ['add .', COMMIT, 'branch ours']) git(step)
+  if (hasUpstream) git('branch -q --set-upstream-to ours')
+  writeFileSync(added, 'theirs')
+  expect(command()).toBeNull()
+  writeFileSync(edited, 'an experiment')
+  for (const step of steps) git(step)
+  git(`${command()?.replace(/^git /, '')}`)
+  expect(command()).toBeNull()
+  // As a later chapter would.
+  git('restore part1')
+  expect(readFileSync(edited, 'utf8')).toBe('ours')
+  expect(existsSync(added)).toBe(true)
+})
 
 test.each([
   ['pull', false],
@@ -99,56 +93,52 @@ test.each([
   ['edit pull', true],
   ['own-test push pull edit', true],
   ['own-test push edit pull', true],
-])(
-  'in a fork, after “%s”, our update stays (edited: %s)',
-  { tags: 'slow' },
-  (steps, isEdited) => {
-    const { cwd, git } = newRepository()
-    const commit = (file: string, text: string) => {
-      writeFileSync(join(cwd, file), text)
-      git('add .')
+])('in a fork, after “%s”, our update stays (edited: %s)', (steps, isEdited) => {
+  const { cwd, git } = newRepository()
+  const commit = (file: string, text: string) => {
+    writeFileSync(join(cwd, file), text)
+    git('add .')
+    git(COMMIT)
+  }
+  const read = (name: string) => readFileSync(join(cwd, 'part1/src', name), 'utf8')
+  const push = (remote: string) => git(`update-ref refs/remotes/${remote}/main HEAD`)
+  commit('part1/src/raft.ts', 'ours')
+  commit('part1/src/server.ts', 'old')
+  push('origin')
+  commit('part1/src/server.ts', 'new')
+  git('branch update')
+  git('reset -q --hard origin/main')
+  git('reflog expire --expire=now --all')
+  const actions: Record<string, () => unknown> = {
+    notes: () => commit('notes.md', 'theirs'),
+    'own-test': () => commit('part1/src/own.test.ts', 'theirs'),
+    edit: () => commit('part1/src/raft.ts', 'an experiment'),
+    push: () => push('origin'),
+    pull: () => {
+      git('update-ref refs/remotes/tutorial/main update')
+      git('merge -q --ff --no-edit tutorial/main')
+    },
+    'pull-url': () => git('pull -q --ff --no-rebase --no-edit . update'),
+    'rebase-url': () => git('pull -q --rebase . update'),
+    'conflict-url': () => {
+      git('pull -q --no-rebase --no-commit . update')
       git(COMMIT)
-    }
-    const read = (name: string) => readFileSync(join(cwd, 'part1/src', name), 'utf8')
-    const push = (remote: string) => git(`update-ref refs/remotes/${remote}/main HEAD`)
-    commit('part1/src/raft.ts', 'ours')
-    commit('part1/src/server.ts', 'old')
-    push('origin')
-    commit('part1/src/server.ts', 'new')
-    git('branch update')
-    git('reset -q --hard origin/main')
-    git('reflog expire --expire=now --all')
-    const actions: Record<string, () => unknown> = {
-      notes: () => commit('notes.md', 'theirs'),
-      'own-test': () => commit('part1/src/own.test.ts', 'theirs'),
-      edit: () => commit('part1/src/raft.ts', 'an experiment'),
-      push: () => push('origin'),
-      pull: () => {
-        git('update-ref refs/remotes/tutorial/main update')
-        git('merge -q --ff --no-edit tutorial/main')
-      },
-      'pull-url': () => git('pull -q --ff --no-rebase --no-edit . update'),
-      'rebase-url': () => git('pull -q --rebase . update'),
-      'conflict-url': () => {
-        git('pull -q --no-rebase --no-commit . update')
-        git(COMMIT)
-      },
-      fetch: () => git('fetch -q . origin/main'),
-      'own-branch': () => {
-        git('checkout -qb mine')
-        commit('part1/src/raft.ts', 'an experiment')
-        git('checkout -q -')
-        git('merge -q --no-ff --no-edit mine')
-      },
-    }
-    for (const step of steps.split(' ')) actions[step]?.()
-    const command = undoCommand(cwd, 'part1/src')
-    expect(command !== null).toBe(isEdited)
-    if (command) {
-      git(command.replace(/^git /, ''))
-      expect(read('raft.ts')).toBe('ours')
-      expect(undoCommand(cwd, 'part1/src')).toBeNull()
-    }
-    expect(read('server.ts')).toBe('new')
-  },
-)
+    },
+    fetch: () => git('fetch -q . origin/main'),
+    'own-branch': () => {
+      git('checkout -qb mine')
+      commit('part1/src/raft.ts', 'an experiment')
+      git('checkout -q -')
+      git('merge -q --no-ff --no-edit mine')
+    },
+  }
+  for (const step of steps.split(' ')) actions[step]?.()
+  const command = undoCommand(cwd, 'part1/src')
+  expect(command !== null).toBe(isEdited)
+  if (command) {
+    git(command.replace(/^git /, ''))
+    expect(read('raft.ts')).toBe('ours')
+    expect(undoCommand(cwd, 'part1/src')).toBeNull()
+  }
+  expect(read('server.ts')).toBe('new')
+})

@@ -114,7 +114,9 @@ test('an import that is wrong only in case finds its file, as on Windows', () =>
     expect(resolveImport(path)).toBeNull()
 })
 
-test('an exercise keeps subfolders, and carries over code from a moved file', () => {
+test('an exercise keeps subfolders, and carries over code from a moved file', {
+  tags: 'slow',
+}, () => {
   const write = [{ symbol: 'src/operation/gate.ts#isOpen', sections: '5' }]
   const stages = [{ title: 'Gates', read: '5', chapter: 'Gates', write }]
   const plan = JSON.stringify({ teaches: 'Gates.', files: [], stages })

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Which servers form a cluster, and whose a line is, when the logs say little. */
 import { expect, test } from 'vitest'
 import { groupBy } from '../../../src/inspect/logs/shared/group-by.ts'

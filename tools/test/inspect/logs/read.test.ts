@@ -1,3 +1,4 @@
+// @module-tag slow
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { describe, expect, test } from 'vitest'
@@ -81,9 +82,7 @@ describe('a test log', () => {
     expect(timeline.snapshot(2, 1)).toEqual({ role: 0, term: 0, state: {}, log: 0 })
   })
 
-  test('reads a 10 MB line and a line of null bytes like any other', {
-    tags: 'slow',
-  }, async () => {
+  test('reads a 10 MB line and a line of null bytes like any other', async () => {
     const long = 'x'.repeat(10_000_000)
     const log = `${logOf(start, { msg: long, server: 0 })}\0\0\0\n${logOf(end)}`
     const { pages, skipped } = await write(log)
@@ -265,9 +264,7 @@ describe('files', () => {
     expect(html).toMatch(/font\/woff2.*Permission is hereby granted.*<\/style>/s)
   })
 
-  test('the pages of more than 100 tests share their script and style', {
-    tags: 'slow',
-  }, async () => {
+  test('the pages of more than 100 tests share their script and style', async () => {
     const outDir = newTempDir()
     const tests = Array.from({ length: 101 }, (_, i) => ({ test: `test ${i}`, ...end }))
     const { pages } = await write(logOf(...tests), { outDir })

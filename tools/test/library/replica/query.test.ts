@@ -1,3 +1,4 @@
+// @module-tag slow
 import assert from 'node:assert'
 import { format, inspect, isDeepStrictEqual } from 'node:util'
 import { deserialize, serialize } from 'node:v8'

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** When a replica distrusts its state, and when it doesn't. */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -236,9 +237,7 @@ function fail(thrown: unknown): never {
   throw thrown
 }
 
-test('no healthy machine raises an alarm, whatever restarts and snapshots it sees', {
-  tags: 'slow',
-}, async () => {
+test('no healthy machine raises an alarm, whatever restarts and snapshots it sees', async () => {
   const kinds = ['submit', 'submit', 'submit', 'crash', 'start', 'snapshot', 'wait']
   const events = fc.array(fc.tuple(fc.constantFrom(...kinds), fc.nat(100)), {
     size: 'large',

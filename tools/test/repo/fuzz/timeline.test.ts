@@ -1,3 +1,4 @@
+// @module-tag slow
 /** No log can crash the viewer, and every page that it writes can be rendered. */
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
@@ -146,7 +147,7 @@ test.each([
   ['an array of such objects', [{ toString: 1 }]],
   ['a string', 'x'],
   ['null', null],
-])('any field may contain %s', { tags: 'slow' }, async (_what, value) => {
+])('any field may contain %s', async (_what, value) => {
   // Each line gets its own run, so that earlier lines can't supply the missing state.
   const lines = LINES.flatMap((line, i) =>
     [...withEachFieldReplaced(line, value)].map((corruptedLine, j) => ({

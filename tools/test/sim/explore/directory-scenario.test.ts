@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest'
 import { compilePart } from '../../../src/base/parts/compile.ts'
 import { compileWithBug, findGalleryBug } from '../../../src/base/parts/gallery-bugs.ts'
@@ -72,9 +73,7 @@ function violationsAtEveryCrashPoint(
   return messages
 }
 
-test('detects compacting the log before the snapshot is durable', {
-  tags: 'slow',
-}, async () => {
+test('detects compacting the log before the snapshot is durable', async () => {
   const steps = [
     { kind: 'entries', count: 4, back: 0 },
     { kind: 'take', behind: 1, meanwhile: 0 },
@@ -92,7 +91,7 @@ test('detects compacting the log before the snapshot is durable', {
   ).toEqual(new Set())
 })
 
-test('detects a rename without a directory fsync', { tags: 'slow' }, async () => {
+test('detects a rename without a directory fsync', async () => {
   const steps = [{ kind: 'install', ahead: 3, isOther: false }] as const
   const messages = violationsAtEveryCrashPoint(
     await openerWithBug('rename-not-synced'),

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest'
 import { compilePart } from '../../../src/base/parts/compile.ts'
 import { compileWithBug, findGalleryBug } from '../../../src/base/parts/gallery-bugs.ts'
@@ -7,9 +8,7 @@ import { runSchedule } from '../../../src/sim/explore/run.ts'
 import { STABLE_SEEDS } from '../../../src/sim/explore/schedule.ts'
 import { generatorOptionsFor } from '../../../src/sim/explore/search.ts'
 
-test('a held request exposes a leader that trusts a reply’s term, in seeds that no grade uses', {
-  tags: 'slow',
-}, async () => {
+test('a held request exposes a leader that trusts a reply’s term, in seeds that no grade uses', async () => {
   const correct = await loadPart(await compilePart('part5'))
   const buggy = await loadPart(
     await compileWithBug(findGalleryBug('reply-term-checked')),

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest'
 import { stateKey } from '../../../src/sim/model-check/interner.ts'
 import {
@@ -20,9 +21,7 @@ import {
   successors,
 } from './helpers.ts'
 
-test('part 1 never elects two leaders in a term, with three servers and two timeouts', {
-  tags: 'slow',
-}, async () => {
+test('part 1 never elects two leaders in a term, with three servers and two timeouts', async () => {
   const result = searchAll(await loadNamedPart('part1'), { timeouts: 2 })
   expect(result).toMatchObject({ isAll: true, violation: null })
   expect(result.states).toBeGreaterThan(10_000)
@@ -36,7 +35,6 @@ test.each([
   ['part3', { timeouts: 1, heartbeats: 2, commands: 1 }, 'a server leads term 1'],
 ] as const)(
   'in %s with %j, states with equal keys have equal successors',
-  { tags: 'slow' },
   async (name, bounds, startState) => {
     const comparison = comparePaths(
       await loadNamedPart(name),
@@ -101,7 +99,6 @@ test.each([
   ['term-not-synced', { timeouts: 1, crashes: 1 }, 4],
 ])(
   '%s causes the same violations without state merging',
-  { tags: 'slow' },
   async (name, bounds, depth) => {
     const part = await loadPartWithBug(name)
     const merged = violationsUpTo(part, boundsWith(bounds), depth, true)
