@@ -1,10 +1,9 @@
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pino } from 'pino'
 import { onTestFinished, vi } from 'vitest'
 import { ROOT } from '../../src/base/cli/root.ts'
 import { freePorts } from '../../src/live/processes/ports.ts'
+import { tempFolder } from './temp-folder.ts'
 
 /** Runs a cluster for one test. @returns the leader's address and a follower's. */
 export async function startHttpCluster(
@@ -13,8 +12,7 @@ export async function startHttpCluster(
   options: object = {},
 ) {
   const { startServer } = await import(join(ROOT, part, 'src/operation/node/serve.ts'))
-  const folder = mkdtempSync(join(tmpdir(), 'raft-serving-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const folder = tempFolder()
   const ports = await freePorts(2 * size)
   const members = Array.from({ length: size }, (_, id) => ({
     id,

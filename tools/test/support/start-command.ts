@@ -1,18 +1,9 @@
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { execa } from 'execa'
 import { onTestFinished } from 'vitest'
 import { ROOT } from '../../src/base/cli/root.ts'
 
 export const TIMEOUT_MS = 120_000
 export const SERVER_PARTS = ['part4', 'part5', 'part6', 'part7']
-
-export function tempDirectory(): string {
-  const directory = mkdtempSync(join(tmpdir(), 'raft-startup-'))
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }))
-  return directory
-}
 
 /** The command line of one of the tools that run real servers. */
 export function toolCommand(name: string, ...args: readonly string[]): string[] {

@@ -3,19 +3,16 @@ import {
   chmodSync,
   lstatSync,
   mkdirSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
   renameSync,
-  rmSync,
   statSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs'
 import { readFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterEach, beforeEach, expect, test } from 'vitest'
+import { beforeEach, expect, test } from 'vitest'
 import {
   createFolderAtomic,
   writeFileAtomic,
@@ -23,12 +20,12 @@ import {
 } from '../../../src/base/cli/atomic-write.ts'
 import { fillDiskAfter } from '../../support/full-disk.ts'
 import { makePipe } from '../../support/pipe.ts'
+import { tempFolder } from '../../support/temp-folder.ts'
 
 let folder: string
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'whole '))
+  folder = tempFolder()
 })
-afterEach(() => rmSync(folder, { recursive: true }))
 
 async function* failAfter(text: string): AsyncGenerator<string> {
   yield text

@@ -1,9 +1,9 @@
 // @module-tag slow
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { cachedBundle, findBundle } from '../../../src/base/cli/bundle-cache.js'
+import { tempFolder } from '../../support/temp-folder.ts'
 
 const SOURCES = {
   'main.ts':
@@ -14,8 +14,7 @@ const SOURCES = {
 }
 
 function program() {
-  const folder = mkdtempSync(join(tmpdir(), 'raft bundle '))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const folder = tempFolder()
   const write = (name: string, text: string) => writeFileSync(join(folder, name), text)
   for (const [name, text] of Object.entries(SOURCES)) write(name, text)
   const options = { entryPoints: [join(folder, 'main.ts')] }

@@ -2,13 +2,13 @@
 // @module-tag real-time
 /** Commands leave nothing behind, whether they finish or are interrupted. */
 import { once } from 'node:events'
-import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { execa } from 'execa'
-import { expect, onTestFinished, test, vi } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { ROOT } from '../../../src/base/cli/root.ts'
 import { freePorts } from '../../../src/live/processes/ports.ts'
+import { tempFolder } from '../../support/temp-folder.ts'
 
 const CLEANUP_MODULE = join(ROOT, 'tools/src/base/cli/cleanup.ts')
 const PROGRAM = `
@@ -54,8 +54,7 @@ test(
   'dotest.sh removes the temporary files of test files that it only loads',
   SLOW,
   async () => {
-    const TMPDIR = mkdtempSync(join(tmpdir(), 'raft-ending-'))
-    onTestFinished(() => rmSync(TMPDIR, { recursive: true }))
+    const TMPDIR = tempFolder()
     const env = { TMPDIR, CI: 'true' }
     await execa(join(ROOT, 'dotest.sh'), ['part3', 'counts itself only'], { env })
     // tsx keeps its shared compile cache there.
@@ -67,8 +66,7 @@ test.each(['part4', 'part5', 'part6', 'part7'])(
   'a %s server shuts down even if its stderr is closed',
   SLOW,
   async (part) => {
-    const folder = mkdtempSync(join(tmpdir(), 'raft-ending-'))
-    onTestFinished(() => rmSync(folder, { recursive: true }))
+    const folder = tempFolder()
     const [raftPort, httpPort] = await freePorts(2)
     const identity = ['--id', '0', '--cluster', `0=127.0.0.1:${raftPort}/${httpPort}`]
     const serve = ['serve', ...identity, '--data', folder]

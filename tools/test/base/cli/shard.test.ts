@@ -1,16 +1,15 @@
 /** Splitting a job across machines, and merging the results. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, expect, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { ROOT } from '../../../src/base/cli/root.ts'
 import { mergeShards, saveShard } from '../../../src/base/cli/shard.ts'
 import { findDefinitions } from '../../../src/base/source/definitions.ts'
 import { mergeShardResults, optionsForShard } from '../../../src/live/chaos/shards.ts'
 import { linesOfShard } from '../../../src/repo/mutants/shard-ranges.ts'
+import { sharedTempFolder } from '../../support/temp-folder.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'raft-shards-'))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = sharedTempFolder()
 
 interface ShardSpec {
   readonly index: number

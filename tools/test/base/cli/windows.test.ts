@@ -1,10 +1,9 @@
 /** Feeds Windows' paths and shell syntax to the tools, on any system. */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
-import { tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
+import { join } from 'node:path'
 import fc from 'fast-check'
-import { beforeEach, expect, onTestFinished, test, vi } from 'vitest'
+import { beforeEach, expect, test, vi } from 'vitest'
 import { idleDetector } from '../../../src/base/cli/idle.ts'
 import {
   dotestCommand,
@@ -21,6 +20,7 @@ import { serverSteps } from '../../../src/course/grade/next-steps.ts'
 import { seeded } from '../../../src/sim/harness/seeded.ts'
 import { asException, evidenceOf } from '../../../src/sim/simulator/evidence.ts'
 import { runHere } from '../../support/run-here.ts'
+import { tempFolder } from '../../support/temp-folder.ts'
 // Loaded now, while the platform is still the real one.
 import '../../../src/base/cli/pattern.ts'
 import 'oxc-parser'
@@ -31,7 +31,6 @@ const {
   findDeletionProblem,
   withoutStrayQuote,
 } = require('../../../../scripts/windows.cjs')
-const TEMP = tmpdir()
 
 const ROOT = 'C:\\my code\\raft'
 
@@ -99,16 +98,6 @@ test('a quoted name has nothing for a shell to expand, and selects only its test
 const read = (file: string) =>
   readFileSync(join(import.meta.dirname, '../../../..', file), 'utf8')
 
-function folderWith(files: Record<string, string>): string {
-  const folder = mkdtempSync(join(TEMP, 'raft (windows) '))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
-  for (const [name, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(folder, name)), { recursive: true })
-    writeFileSync(join(folder, name), text)
-  }
-  return folder
-}
-
 test('exactly the scripts that the README lists need WSL', () => {
   const { scripts } = JSON.parse(read('package.json'))
   const table = read('README.md')
@@ -132,7 +121,7 @@ test('the grader suggests only commands that run', () => {
 })
 
 test('wildcards are expanded, and brackets are text', async () => {
-  const folder = slashed(folderWith({ 'b/[1].log': '', 'a/[1].log': '', 'a/1.log': '' }))
+  const folder = slashed(tempFolder({ 'b/[1].log': '', 'a/[1].log': '', 'a/1.log': '' }))
   const args = [`${folder}\\*\\[1].l?g`, `${folder}\\*.edn`, '.\\c.log']
   expect(await expandWildcards(args)).toEqual([
     `${folder}/a/[1].log`,
@@ -144,7 +133,7 @@ test('wildcards are expanded, and brackets are text', async () => {
 })
 
 test('the quote that PowerShell leaves after a folder is removed', () => {
-  const folder = join(folderWith({ 'a\\my code/file': '' }), 'a\\my code')
+  const folder = join(tempFolder({ 'a\\my code/file': '' }), 'a\\my code')
   expect(withoutStrayQuote(`${folder}"`)).toBe(folder)
   expect(withoutStrayQuote('a\\b "c"')).toBe('a\\b "c"')
 })

@@ -1,26 +1,18 @@
 // @module-tag slow
 import { execFileSync } from 'node:child_process'
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs'
-import { tmpdir } from 'node:os'
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
 import {
   lastTutorialCommit,
   restoreCommand,
   undoCommand,
 } from '../../../src/base/parts/edited.ts'
 import { GIT_OPTIONS } from '../../support/git.ts'
+import { tempFolder } from '../../support/temp-folder.ts'
 
 function newRepository() {
-  const cwd = mkdtempSync(join(tmpdir(), 'raft-edited-'))
-  onTestFinished(() => rmSync(cwd, { recursive: true }))
+  const cwd = tempFolder()
   const git = (args: string) =>
     execFileSync('git', [...GIT_OPTIONS, ...args.split(' ')], {
       cwd,

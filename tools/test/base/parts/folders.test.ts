@@ -1,7 +1,6 @@
 /** Every tool must handle subfolders inside a part's `src` and `test`. */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { ROOT } from '../../../src/base/cli/root.ts'
 import { fixTestImports, sourceInCopy } from '../../../src/base/parts/copy.ts'
@@ -11,17 +10,7 @@ import { TestListCache } from '../../../src/course/dotest/test-list-cache.ts'
 import { makeExercise } from '../../../src/course/exercise/make.ts'
 import { findDriftedTests, readFiles } from '../../../src/repo/checks/copies.ts'
 import { changedDiffs } from '../../../src/repo/checks/part-diffs.ts'
-
-/** Creates a temporary folder with these files. */
-function folderWith(files: Readonly<Record<string, string>>): string {
-  const root = mkdtempSync(join(tmpdir(), 'raft-folders-'))
-  onTestFinished(() => rmSync(root, { recursive: true }))
-  for (const [file, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(root, file)), { recursive: true })
-    writeFileSync(join(root, file), text)
-  }
-  return root
-}
+import { tempFolder } from '../../support/temp-folder.ts'
 
 function prefixPaths(folder: string, files: Readonly<Record<string, string>>) {
   const moved = Object.entries(files).map(([file, text]) => [`${folder}/${file}`, text])
@@ -52,7 +41,7 @@ function driftBetween(
   before: Readonly<Record<string, string>>,
   after: Readonly<Record<string, string>>,
 ): string[] {
-  const root = folderWith({
+  const root = tempFolder({
     ...prefixPaths('part1', before),
     ...prefixPaths('part2', after),
   })
@@ -65,7 +54,7 @@ function driftBetween(
 }
 
 test('files are found at any depth, and sources by their former path', () => {
-  const part = folderWith({ ...PART_FILES, 'src/.DS_Store': '', 'src/._raft.ts': '' })
+  const part = tempFolder({ ...PART_FILES, 'src/.DS_Store': '', 'src/._raft.ts': '' })
   expect(listFilesRecursively(join(part, 'src'))).toEqual([
     'operation/gate.ts',
     'raft.ts',
@@ -87,7 +76,7 @@ test('drift is detected in a subfolder', () => {
 })
 
 test('a copy’s tests import the repository’s tools and the copy’s sources', () => {
-  const root = folderWith(prefixPaths('exercises/part1', PART_FILES))
+  const root = tempFolder(prefixPaths('exercises/part1', PART_FILES))
   const copy = join(root, 'exercises/part1')
   fixTestImports(root, copy)
   const read = (file: string) => readFileSync(join(copy, file), 'utf8')
@@ -105,7 +94,7 @@ test('a copy’s tests import the repository’s tools and the copy’s sources'
 })
 
 test('an import that is wrong only in case finds its file, as on Windows', () => {
-  const copy = folderWith({ 'src/lib/utils.ts': '', 'src/raft.ts': '' })
+  const copy = tempFolder({ 'src/lib/utils.ts': '', 'src/raft.ts': '' })
   const resolveImport = (path: string) =>
     sourceInCopy('/part1', copy, { path, from: join(copy, 'src') })
   for (const path of ['./lib/Utils.ts', './Lib/utils', './lib/UTILS.js'])
@@ -127,7 +116,7 @@ test('an exercise keeps subfolders, and carries over code from a moved file', {
     'test/operation/readme.test.ts': '',
   }
   const studentGate = GATE_SOURCE.replace('count < limit', 'limit > count')
-  const root = folderWith({
+  const root = tempFolder({
     ...prefixPaths('part1', part),
     ...prefixPaths('part2', part),
     ...prefixPaths('old/part1', {
@@ -158,7 +147,7 @@ test('a gallery bug can patch a file in a subfolder', () => {
   const header = 'title: a\ngroup: log\nbreaks: b\nseen: c\n\nA description.\n\n'
   const diff = (file: string) =>
     `${header}--- ${file}\n+++ ${file}\n@@ -1,1 +1,1 @@\n-a\n+b\n`
-  const gallery = folderWith({
+  const gallery = tempFolder({
     'deep.diff': diff('part4/src/operation/gate.ts'),
     'far.diff': diff('part4/src/../../gate.ts'),
   })

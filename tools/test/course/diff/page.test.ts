@@ -1,15 +1,7 @@
 /** How parts-diff compares two parts and renders the result. */
-import {
-  cpSync,
-  mkdirSync,
-  mkdtempSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs'
-import { tmpdir } from 'node:os'
+import { cpSync, mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { beforeAll, expect, test } from 'vitest'
 import {
   changedFile,
   compareParts,
@@ -23,9 +15,10 @@ import { extractChangesSection, readChangeNote } from '../../../src/course/diff/
 import { renderDiffPage, summarizeComparison } from '../../../src/course/diff/page.ts'
 import { markWords } from '../../../src/course/diff/words.ts'
 import { makePipe } from '../../support/pipe.ts'
+import { sharedTempFolder } from '../../support/temp-folder.ts'
 import { rowsIn, textOf } from './read-page.ts'
 
-const root = mkdtempSync(join(tmpdir(), 'parts-diff '))
+const root = sharedTempFolder()
 
 const link = (target: string) => linkTo(`/repo/${target}`)
 const render = (from: string, to: string) =>
@@ -73,8 +66,6 @@ beforeAll(() => {
     ].join('\n'),
   )
 })
-
-afterAll(() => rmSync(root, { recursive: true }))
 
 test('files are classified as changed, new, removed or unchanged', () => {
   const comparison = compareParts(root, 'part1', 'part2')

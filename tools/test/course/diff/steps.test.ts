@@ -1,16 +1,16 @@
 /** How a diff is grouped by idea, and how an outline is checked. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import fc from 'fast-check'
-import { afterAll, beforeEach, expect, test } from 'vitest'
+import { beforeEach, expect, test } from 'vitest'
 import { checkOutline } from '../../../src/course/diff/check-outline.ts'
 import { compareParts, filterComparison } from '../../../src/course/diff/compare.ts'
 import { renderDiffPage } from '../../../src/course/diff/page.ts'
 import { seeded } from '../../../src/sim/harness/index.ts'
+import { sharedTempFolder } from '../../support/temp-folder.ts'
 import { boxesOf, expectAllChanges, rowsIn, textOf } from './read-page.ts'
 
-const root = mkdtempSync(join(tmpdir(), 'diff-steps-'))
+const root = sharedTempFolder()
 
 const method = (name: string, ...body: string[]) =>
   `\n  ${name}() {\n${body.map((line) => `    ${line}\n`).join('')}  }\n`
@@ -51,8 +51,6 @@ beforeEach(() => {
   write('part3/README.md', NOTE)
   write('docs/part3.md', CHAPTER)
 })
-
-afterAll(() => rmSync(root, { recursive: true }))
 
 const render = (from = 'part2', to = 'part3') =>
   renderDiffPage(root, compareParts(root, from, to))

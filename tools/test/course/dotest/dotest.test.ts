@@ -14,13 +14,12 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { execa } from 'execa'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import type { JsonTestResults } from 'vitest/node'
+import { ROOT } from '../../../src/base/cli/root.ts'
 import { WarmProcess } from '../../repo/docs/scratch.ts'
 
-const ROOT = fileURLToPath(new URL('../../../..', import.meta.url))
 const COPIED_FILES = ['dotest.sh', 'package.json', 'pnpm-lock.yaml', 'vitest.config.ts']
 const COPIED_FOLDERS = ['scripts', 'tools', 'part1']
 

@@ -1,30 +1,21 @@
 // @module-tag real-time
-import {
-  mkdirSync,
-  mkdtempSync,
-  renameSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs'
-import { tmpdir } from 'node:os'
+import { mkdirSync, renameSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterEach, beforeEach, expect, test } from 'vitest'
+import { beforeEach, expect, test } from 'vitest'
 import { FileWatcher } from '../../../src/course/dotest/file-watcher.ts'
+import { tempFolder } from '../../support/temp-folder.ts'
 
 let partDir = ''
 const pathTo = (name: string) => join(partDir, name)
 
 beforeEach(() => {
-  partDir = mkdtempSync(join(tmpdir(), 'raft-saves-'))
+  partDir = tempFolder()
   for (const folder of ['src/deep', 'test'])
     mkdirSync(pathTo(folder), { recursive: true })
   for (const file of ['src/raft.ts', 'raft.proto', 'test/a.test.ts']) {
     writeFileSync(pathTo(file), '1')
   }
 })
-
-afterEach(() => rmSync(partDir, { recursive: true }))
 
 test('detects in-place writes and saves by rename', async () => {
   const watcher = new FileWatcher(partDir)

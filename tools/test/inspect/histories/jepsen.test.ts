@@ -1,19 +1,18 @@
 /** Reading the history formats that Jepsen writes. */
 
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import fc from 'fast-check'
-import { afterAll, describe, expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { checkLinearizability } from '../../../src/inspect/histories/check.ts'
 import { parseEdn, parseFlatMap } from '../../../src/inspect/histories/edn-values.ts'
 import { readHistory } from '../../../src/inspect/histories/read.ts'
 import { seeded } from '../../../src/sim/harness/seeded.ts'
 import { testAtSizes } from '../../support/sizes.ts'
+import { sharedTempFolder } from '../../support/temp-folder.ts'
 import { verdictOf } from './verdict.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'histories '))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = sharedTempFolder()
 
 const LIMITS = { deadline: Number.POSITIVE_INFINITY, maxSteps: 1_000_000 }
 

@@ -1,17 +1,16 @@
 /** Histories that were joined from several clients' files, or damaged by a crash. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, expect, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { checkLinearizability } from '../../../src/inspect/histories/check.ts'
 import { buildHistoryPicture } from '../../../src/inspect/histories/picture.ts'
 import { readHistory } from '../../../src/inspect/histories/read.ts'
 import { checkHistory, type HistoryRow } from '../../../src/library/package/api.ts'
 import { runHere } from '../../support/run-here.ts'
+import { sharedTempFolder } from '../../support/temp-folder.ts'
 import { verdictOf } from './verdict.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'joined-'))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = sharedTempFolder()
 
 type Pair = [invocation: HistoryRow, completion: HistoryRow]
 

@@ -1,14 +1,13 @@
 /** Invalid history files are rejected promptly, with the location of the problem. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
-import { afterAll, expect, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { ReadAbortedError, readHistory } from '../../../src/inspect/histories/read.ts'
 import { checkHistory } from '../../../src/inspect/histories/rows.ts'
+import { sharedTempFolder } from '../../support/temp-folder.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'histories '))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = sharedTempFolder()
 
 test.each([
   ['/no/such/file', '/no/such/file does not exist'],

@@ -3,7 +3,8 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { checkLogs } from '../../../src/library/package/api.ts'
 import { runHere } from '../../support/run-here.ts'
-import { directoryOf, logOf, newTempDir } from '../timeline/logs.ts'
+import { tempFolder } from '../../support/temp-folder.ts'
+import { logOf } from '../timeline/logs.ts'
 
 const PASS = { event: 'test-end', status: 'pass' }
 const leader = (server: number, term: number) => ({
@@ -16,7 +17,7 @@ const HEALTHY = logOf(leader(0, 1), leader(1, 2), PASS)
 const SPLIT_BRAIN = `noise\n${logOf(leader(0, 1), leader(1, 1), PASS)}`
 
 async function runViz(log: string, ...args: string[]) {
-  const outDir = newTempDir()
+  const outDir = tempFolder()
   const file = join(outDir, 'run.log')
   writeFileSync(file, log)
   const result = await runHere(
@@ -48,11 +49,11 @@ test.each([
 )
 
 test('a leader in free text, beside checked logs, leaves the result unknown', async () => {
-  const logs = directoryOf({
+  const logs = tempFolder({
     'n1.log': '{"time":1,"node":"n1","role":"leader","term":1}\n',
     'n2.log': '2025/03/01 10:00:00.310 Node 2 became leader in term 1\n',
   })
-  const args = ['--check', '-o', newTempDir(), logs]
+  const args = ['--check', '-o', tempFolder(), logs]
   expect((await runHere('tools/src/inspect/timeline/cli.ts', ...args)).exitCode).toBe(3)
 })
 
@@ -68,7 +69,7 @@ test('the terminal and the index show a violation in a passing test', async () =
 })
 
 test('checkLogs has no limit on pages', { tags: ['slow', 'exhaustive'] }, async () => {
-  const outDir = newTempDir()
+  const outDir = tempFolder()
   const file = join(outDir, 'run.log')
   const tests = Array.from({ length: 2001 }, (_, i) => ({ ...PASS, test: `t${i}` }))
   writeFileSync(file, logOf(...tests))

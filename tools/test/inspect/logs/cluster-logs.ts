@@ -2,7 +2,8 @@
 
 import type { Analysis } from '../../../src/inspect/logs/shared/analysis.ts'
 import { writeTimelines } from '../../../src/inspect/timeline/index.ts'
-import { logInput, newTempDir } from '../timeline/logs.ts'
+import { tempFolder } from '../../support/temp-folder.ts'
+import { logInput } from '../timeline/logs.ts'
 
 /** A server from 1 to 3, the time in seconds, a message, and zap's other fields. */
 export type Line = readonly [number, number, string, object?]
@@ -31,7 +32,7 @@ export async function summarizeFiles(
   files: Record<string, string>,
 ): Promise<Analysis[]> {
   const inputs = Object.entries(files).map(([name, text]) => logInput(text, name))
-  const { pages } = await writeTimelines({ inputs, outDir: newTempDir() })
+  const { pages } = await writeTimelines({ inputs, outDir: tempFolder() })
   return pages.map(({ analysis }) => analysis)
 }
 

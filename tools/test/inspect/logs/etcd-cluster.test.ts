@@ -11,7 +11,7 @@ import { eventually } from '../../../bench/benchmark.ts'
 import type { KvCluster } from '../../../bench/clusters.ts'
 import { etcdVersion, fetchEtcdStatus, startEtcd } from '../../../bench/etcd.ts'
 import { installWithApt } from '../../../src/base/cli/apt.ts'
-import { newTempDir } from '../timeline/logs.ts'
+import { tempFolder } from '../../support/temp-folder.ts'
 import { summarizeFiles } from './cluster-logs.ts'
 
 interface Leader {
@@ -74,7 +74,7 @@ async function recordFailover(
 }
 
 async function runCheck(files: string[]) {
-  const args = [VIZ_PATH, '--check', '--json', '--out-dir', newTempDir(), ...files]
+  const args = [VIZ_PATH, '--check', '--json', '--out-dir', tempFolder(), ...files]
   const { exitCode, stdout } = await execa(process.execPath, args, { reject: false })
   return { exitCode, pages: JSON.parse(stdout) as unknown }
 }
@@ -84,7 +84,7 @@ test.skipIf(etcdVersion() === null).each([
   ['default logger', ['--pre-vote=false']],
   ['zap with pre-votes', ['--logger', 'zap', '--pre-vote']],
 ])('finds the leaders of a real failover (needs etcd): %s', async (_, args) => {
-  const directory = newTempDir()
+  const directory = tempFolder()
   const files = ['a', 'b', 'c'].map((name) => join(directory, `${name}.log`))
   const [first, second] = await recordFailover(args, files)
   expect(second.term).toBeGreaterThan(first.term)
@@ -155,7 +155,7 @@ test.skipIf(etcdVersion() === null).each([
   'tells a killed, frozen, stopped and removed leader apart (needs etcd): %s',
   { timeout: 240_000 },
   async (_, args) => {
-    const directory = newTempDir()
+    const directory = tempFolder()
     const files = ['a', 'b', 'c'].map((name) => join(directory, `${name}.log`))
     // Pre-votes and a long timeout keep a busy machine from causing its own elections.
     const stableFlags = ['--pre-vote', '--election-timeout', '2000']

@@ -1,13 +1,12 @@
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
-import { afterAll, expect, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { writeTimelines } from '../../../src/inspect/timeline/index.ts'
+import { sharedTempFolder } from '../../support/temp-folder.ts'
 
 const EVENT = '{"time":0,"test":"t","server":0,"event":"note"}\n'
-const folder = mkdtempSync(join(tmpdir(), 'raft-limits-'))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = sharedTempFolder()
 
 test.each([
   ['events', EVENT, '--max-events'],

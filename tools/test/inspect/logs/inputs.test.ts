@@ -4,7 +4,8 @@ import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { describe, expect, test } from 'vitest'
 import { writeTimelines } from '../../../src/inspect/timeline/index.ts'
-import { directoryOf, logInput, logOf, newTempDir } from '../timeline/logs.ts'
+import { tempFolder } from '../../support/temp-folder.ts'
+import { logInput, logOf } from '../timeline/logs.ts'
 import { analyzeLogs, clusterLog, memberFiles } from './saved-logs.ts'
 
 const lines = clusterLog('zap', [0, 1])
@@ -19,7 +20,7 @@ const BINARY = Buffer.from(Array.from({ length: 600 }, (_, i) => (i * 37) % 256)
 describe('a directory', () => {
   test('means the logs in it, and not its other files', async () => {
     const { 'm2.log': nested = '', ...others } = logs
-    const root = directoryOf({
+    const root = tempFolder({
       ...others,
       'more/m2': gzipSync(nested),
       'notes.txt': 'It broke at noon.\n',
@@ -46,7 +47,7 @@ describe('a directory', () => {
     ['rest.zip', BINARY],
     ['saved', Buffer.from(logs['m2.log'] ?? '', 'utf16le')],
   ])('with a log that is not text, named %s, is an error', async (name, bytes) => {
-    const root = directoryOf({ 'm0.log': logs['m0.log'] ?? '', [name]: bytes })
+    const root = tempFolder({ 'm0.log': logs['m0.log'] ?? '', [name]: bytes })
     await expect(analyzeLogs({}, { inputs: [root] })).rejects.toThrow(
       `${name} cannot be read: it isn't text`,
     )
@@ -57,7 +58,7 @@ describe('a directory', () => {
     [{ 'a.txt': 'hello' }, 'a.txt contains no test log events'],
     [{ 'a.log': '2025/03/01 10:00:00.310 Node 2 became leader\n' }, "no server's term"],
   ])('without logs is an error', async (files, message) => {
-    await expect(analyzeLogs({}, { inputs: [directoryOf(files)] })).rejects.toThrow(
+    await expect(analyzeLogs({}, { inputs: [tempFolder(files)] })).rejects.toThrow(
       message,
     )
   })
@@ -65,7 +66,7 @@ describe('a directory', () => {
 
 test('a file that is given again, by any path or as a copy, is read once', async () => {
   const first = logs['m0.log'] ?? ''
-  const root = directoryOf({
+  const root = tempFolder({
     ...logs,
     'm0 (1).log': first,
     'old/m0.log.gz': gzipSync(first),
@@ -79,12 +80,12 @@ test('a file that is given again, by any path or as a copy, is read once', async
 })
 
 test('files of equal size are not taken for copies', async () => {
-  const root = directoryOf({ a: logOf({ test: 'x' }), b: logOf({ test: 'y' }) })
+  const root = tempFolder({ a: logOf({ test: 'x' }), b: logOf({ test: 'y' }) })
   expect((await analyzeLogs({}, { inputs: [root] })).verdict.pages).toBe(2)
 })
 
 test('a rotated file may have no events, but an unrelated one is an error', async () => {
-  const root = directoryOf({ ...logs, 'm0.log.1': 'hello\n', 'other.log': 'hello\n' })
+  const root = tempFolder({ ...logs, 'm0.log.1': 'hello\n', 'other.log': 'hello\n' })
   const read = (extra: string) =>
     analyzeLogs(
       {},
@@ -106,7 +107,7 @@ describe('the limit on pages', () => {
     ['a Go test log', (i: number) => `=== RUN   Test${i}\n10:00:00.1 [TEST] a\n`, []],
     ["a student's log", (i: number) => `Test (3A): case ${i} ...\n`, []],
   ])('stops %s that never ends', async (_, line, siblings) => {
-    const outDir = newTempDir()
+    const outDir = tempFolder()
     const inputs = [{ name: 'log', stream: endless(line) }, ...siblings]
     await expect(writeTimelines({ inputs, outDir, maxPages: 3 })).rejects.toThrow(
       /^stopped at the limit of 3 pages.*--max-pages$/,

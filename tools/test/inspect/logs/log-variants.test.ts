@@ -8,7 +8,8 @@ import { describe, expect, test } from 'vitest'
 import { ROLES } from '../../../src/inspect/logs/shared/run.ts'
 import { seeded } from '../../../src/sim/harness/seeded.ts'
 import { testAtSizes } from '../../support/sizes.ts'
-import { logOf, newTempDir, readPage, write } from '../timeline/logs.ts'
+import { tempFolder } from '../../support/temp-folder.ts'
+import { logOf, readPage, write } from '../timeline/logs.ts'
 
 const GO_LOG = `=== RUN   TestVotes
 10:00:00.100000 [0] becomes Candidate (currentTerm=1); log=[]
@@ -95,7 +96,7 @@ test('text that only looks like a prefix is kept', async () => {
 })
 
 test('a corrupt gzip file is shown up to the corruption', async () => {
-  const outDir = newTempDir()
+  const outDir = tempFolder()
   // Hard-to-compress text, so that truncating the file leaves some of it readable.
   const noise = Array.from({ length: 5000 }, (_, i) => `10:00:01 [0] ${Math.sin(i)}\n`)
   const bytes = gzipSync(`=== RUN   TestA\n${noise.join('')}`)

@@ -10,7 +10,8 @@ import type { RunEvent, SourceLocation } from '../../../src/inspect/logs/shared/
 import { writeTimelines } from '../../../src/inspect/timeline/index.ts'
 import { seeded } from '../../../src/sim/harness/seeded.ts'
 import { testAtSizes } from '../../support/sizes.ts'
-import { logInput, logOf, newTempDir } from '../timeline/logs.ts'
+import { tempFolder } from '../../support/temp-folder.ts'
+import { logInput, logOf } from '../timeline/logs.ts'
 import { asText, asZap, type EtcdLine, election, memberLog } from './synthetic-etcd.ts'
 
 type Files = Record<string, string | Buffer>
@@ -53,7 +54,7 @@ async function readRows(files: Files): Promise<Row[][]> {
 
 async function summarize(files: Files) {
   const inputs = Object.entries(files).map(([name, text]) => logInput(text, name))
-  const { pages, problems } = await writeTimelines({ inputs, outDir: newTempDir() })
+  const { pages, problems } = await writeTimelines({ inputs, outDir: tempFolder() })
   return {
     problems,
     statuses: pages.map(({ status }) => status),

@@ -3,14 +3,8 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node
 import { dirname, join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { writeTimelines } from '../../../src/inspect/timeline/index.ts'
-import {
-  logInput,
-  logOf,
-  newTempDir,
-  pageOf,
-  readPage,
-  write,
-} from '../timeline/logs.ts'
+import { tempFolder } from '../../support/temp-folder.ts'
+import { logInput, logOf, pageOf, readPage, write } from '../timeline/logs.ts'
 
 const start = { event: 'test-start', servers: 3, seed: 4, part: 'part1' }
 const end = { event: 'test-end', status: 'pass', durationMs: 3 }
@@ -164,7 +158,7 @@ describe('a test log', () => {
       for (let i = 0; i < log.length; i += 7) yield log.subarray(i, i + 7)
     })()
     const inputs = [{ name: 'bytes', stream }]
-    const { pages, skipped } = await writeTimelines({ inputs, outDir: newTempDir() })
+    const { pages, skipped } = await writeTimelines({ inputs, outDir: tempFolder() })
     const { timeline } = await readPage(pages[0]?.file ?? '')
     expect([timeline.rows, skipped]).toEqual([3, 0])
     expect(timeline.message.at(1)).toBe('naïve → ü')
@@ -194,7 +188,7 @@ describe('files', () => {
   test('a test name never becomes a path, and two tests never share a file', async () => {
     const names = ['../../tmp/x', '/etc/passwd', 'tmp x', 'index', 'CON', '選挙', '票']
     const log = logOf(...names.map((test) => ({ test, ...end })))
-    const outDir = join(newTempDir(), 'pages')
+    const outDir = join(tempFolder(), 'pages')
     const { pages } = await write(log, { outDir })
     const files = readdirSync(outDir).sort()
     expect(files).toHaveLength(names.length + 1)
@@ -204,7 +198,7 @@ describe('files', () => {
   })
 
   test('a suffix keeps the runs of several seeds apart', async () => {
-    const outDir = newTempDir()
+    const outDir = tempFolder()
     await write(logOf(start, end), { outDir, suffix: 'seed 1' })
     await write(logOf(start, end), { outDir, suffix: 'seed 2' })
     expect(readdirSync(outDir).sort()).toEqual([
@@ -229,7 +223,7 @@ describe('files', () => {
   })
 
   test('an input that fails partway is shown up to that point', async () => {
-    const outDir = newTempDir()
+    const outDir = tempFolder()
     const stream = (async function* () {
       yield Buffer.from(logOf(start, end))
       throw Object.assign(new Error('EIO: i/o error, read'), { syscall: 'read' })
@@ -241,12 +235,12 @@ describe('files', () => {
   })
 
   test('a device is rejected, because it may never end', async () => {
-    const failure = writeTimelines({ inputs: ['/dev/zero'], outDir: newTempDir() })
+    const failure = writeTimelines({ inputs: ['/dev/zero'], outDir: tempFolder() })
     await expect(failure).rejects.toThrow('/dev/zero is a device, not a test log')
   })
 
   test('an unwritable page doesn’t block the others or leave a partial file', async () => {
-    const outDir = newTempDir()
+    const outDir = tempFolder()
     mkdirSync(join(outDir, 'two.html/full'), { recursive: true })
     const log = logOf(...['one', 'two', 'three'].map((test) => ({ test, ...end })))
     await expect(write(log, { outDir })).rejects.toThrow(/two\.html cannot be written: /)
@@ -259,13 +253,13 @@ describe('files', () => {
   })
 
   test('a page has the license notice of the font that it embeds', async () => {
-    const { pages } = await write(logOf(start, end), { outDir: newTempDir() })
+    const { pages } = await write(logOf(start, end), { outDir: tempFolder() })
     const html = readFileSync(pages[0]?.file ?? '', 'utf8')
     expect(html).toMatch(/font\/woff2.*Permission is hereby granted.*<\/style>/s)
   })
 
   test('the pages of more than 100 tests share their script and style', async () => {
-    const outDir = newTempDir()
+    const outDir = tempFolder()
     const tests = Array.from({ length: 101 }, (_, i) => ({ test: `test ${i}`, ...end }))
     const { pages } = await write(logOf(...tests), { outDir })
     expect(pages.map(({ test }) => test)).toEqual(tests.map(({ test }) => test))
@@ -278,7 +272,7 @@ describe('files', () => {
   })
 
   test('one bad input doesn’t stop the others from being written', async () => {
-    const outDir = newTempDir()
+    const outDir = tempFolder()
     const inputs = [
       logInput(''),
       logInput(logOf(start, end)),

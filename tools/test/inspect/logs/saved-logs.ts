@@ -4,7 +4,8 @@ import {
   type WriteOptions,
   writeTimelines,
 } from '../../../src/inspect/timeline/index.ts'
-import { logInput, newTempDir } from '../timeline/logs.ts'
+import { tempFolder } from '../../support/temp-folder.ts'
+import { logInput } from '../timeline/logs.ts'
 import { election } from './synthetic-etcd.ts'
 
 export interface Line {
@@ -243,7 +244,7 @@ export async function analyzeLogs(files: Files, options: Partial<WriteOptions> =
   const inputs = Object.entries(files).map(([name, text]) => logInput(text, name))
   const { pages, problems, unread } = await writeTimelines({
     inputs,
-    outDir: newTempDir(),
+    outDir: tempFolder(),
     ...options,
   })
   const terms = pages.flatMap(({ analysis }) => analysis.terms)

@@ -2,7 +2,8 @@
 import { expect, test } from 'vitest'
 import type { Analysis } from '../../../src/inspect/logs/shared/analysis.ts'
 import { writeTimelines } from '../../../src/inspect/timeline/index.ts'
-import { logInput, newTempDir } from '../timeline/logs.ts'
+import { tempFolder } from '../../support/temp-folder.ts'
+import { logInput } from '../timeline/logs.ts'
 import {
   asHclog,
   asZap,
@@ -26,7 +27,7 @@ const termsAndViolations = (pages: readonly Analysis[]) =>
 async function notesFor(text: string) {
   const { problems } = await writeTimelines({
     inputs: [logInput(text)],
-    outDir: newTempDir(),
+    outDir: tempFolder(),
   })
   return problems.join('\n')
 }

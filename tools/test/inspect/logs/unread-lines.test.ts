@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import { directoryOf, logOf, pageOf } from '../timeline/logs.ts'
+import { tempFolder } from '../../support/temp-folder.ts'
+import { logOf, pageOf } from '../timeline/logs.ts'
 import { analyzeLogs, clusterLog, memberFiles, toText, wrap } from './saved-logs.ts'
 
 const record = (node: string, role: string, second: number) =>
@@ -67,7 +68,7 @@ test.each(['compose', 'Docker'] as const)(
 describe("a directory's file without events", () => {
   const logs = memberFiles(clusterLog('zap', [0, 1]))
   const unreadBeside = async (name: string, text: string) => {
-    const inputs = [directoryOf({ ...logs, [name]: text })]
+    const inputs = [tempFolder({ ...logs, [name]: text })]
     return (await analyzeLogs({}, { inputs })).unread
   }
 

@@ -6,7 +6,8 @@ import { fileURLToPath, pathToFileURL } from 'node:url'
 import { execaSync } from 'execa'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { runHere } from '../../support/run-here.ts'
-import { logOf, newTempDir } from './logs.ts'
+import { tempFolder } from '../../support/temp-folder.ts'
+import { logOf } from './logs.ts'
 
 vi.setConfig({ testTimeout: 60_000 })
 
@@ -40,7 +41,7 @@ function runViz(args: readonly string[], outDir: string, input = '') {
 }
 
 test('turns a piped log into pages and prints their URLs', () => {
-  const cwd = newTempDir()
+  const cwd = tempFolder()
   const { exitCode, stdout: out } = spawnViz([], cwd, `noise\n${LOG}`)
   expect(exitCode).toBe(0)
   const page = pathToFileURL(join(cwd, 'timelines/first-one.html')).href
@@ -50,7 +51,7 @@ test('turns a piped log into pages and prints their URLs', () => {
 })
 
 test('handles input and output paths that contain spaces', () => {
-  const cwd = join(newTempDir(), 'a b')
+  const cwd = join(tempFolder(), 'a b')
   mkdirSync(cwd)
   writeFileSync(join(cwd, 'run 1.log'), LOG)
   const args = ['run 1.log', '--out-dir', 'my pages', '--test', '/^second$/']
@@ -59,7 +60,7 @@ test('handles input and output paths that contain spaces', () => {
 })
 
 test('the page is self-contained, and its script is under 175 kB', async () => {
-  const outDir = newTempDir()
+  const outDir = tempFolder()
   await runViz([], outDir, LOG)
   const html = readFileSync(join(outDir, 'second.html'), 'utf8')
   const [script = ''] = /<script>.*?<\/script>/s.exec(html) ?? []
@@ -92,7 +93,7 @@ test.each([
   ['an invalid regex', ['--test', '/(/'], LOG, /is not a valid regular expression\n$/],
   ['an unknown option', ['--colour'], LOG, /unknown option/],
 ])('%s exits with 1 and a clear message', async (_, args, input, message) => {
-  const outDir = join(newTempDir(), 'timelines')
+  const outDir = join(tempFolder(), 'timelines')
   const { exitCode, stdout, stderr } = await runViz(args, outDir, input)
   expect(exitCode).toBe(1)
   expect(stderr).toMatch(message)
@@ -102,7 +103,7 @@ test.each([
 })
 
 test('a failing process exits with 1 and writes nothing', () => {
-  const cwd = newTempDir()
+  const cwd = tempFolder()
   const { exitCode, stdout, stderr } = spawnViz(['--test', 'third'], cwd, LOG)
   expect(exitCode).toBe(1)
   expect(stderr).toMatch(/^raft-testlog-viz: No test matches "third"/)
@@ -111,7 +112,7 @@ test('a failing process exits with 1 and writes nothing', () => {
 })
 
 test('--help shows examples and what the exit codes mean', async () => {
-  const { exitCode, stdout } = await runViz(['--help'], newTempDir())
+  const { exitCode, stdout } = await runViz(['--help'], tempFolder())
   expect(exitCode).toBe(0)
   expect(stdout).toMatch(/Examples:\n.*raft-testlog-viz run\.log/)
   expect(stdout).toContain('Exit codes:\n  0  ')

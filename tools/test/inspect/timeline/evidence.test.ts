@@ -15,9 +15,10 @@ import { beginFault, endFault } from '../../../src/sim/simulator/faults/index.ts
 import { ClientHistory } from '../../../src/sim/simulator/history.ts'
 import { assertLinearizable, Simulation } from '../../../src/sim/simulator/index.ts'
 import type { Part } from '../../../src/sim/simulator/part.ts'
+import { tempFolder } from '../../support/temp-folder.ts'
 import { currentLeader, realLog } from '../logs/real-logs.ts'
 import { logBug } from './bug-logs.ts'
-import { logOf, newTempDir, pageOf } from './logs.ts'
+import { logOf, pageOf } from './logs.ts'
 
 async function explain(log: string | Buffer): Promise<string[]> {
   const { notes, events } = findConflict((await pageOf(log)).timeline)
@@ -319,7 +320,7 @@ test('an exception names its server, message and source line', {
   tags: 'slow',
 }, async () => {
   const [text = ''] = await explain(
-    readFileSync(await logBug('commit-beyond-log', newTempDir())),
+    readFileSync(await logBug('commit-beyond-log', tempFolder())),
   )
   const pattern =
     /^Server \d threw in commitUpTo \(src\/raft.ts:(\d+)\) while handling server \d’s AppendEntries/
@@ -332,7 +333,7 @@ test.each([
   ['reply-before-sync', 'which it had stored, but not logged as persisted, before'],
   ['log-not-restored', 'which it had logged as persisted before'],
 ])('the page of %s says what the crash lost', { tags: 'slow' }, async (bug, text) => {
-  expect(`${await explain(readFileSync(await logBug(bug, newTempDir())))}`).toContain(
+  expect(`${await explain(readFileSync(await logBug(bug, tempFolder())))}`).toContain(
     text,
   )
 })
@@ -341,7 +342,7 @@ test('a storage failure shows its steps and restarts, and no cluster', {
   tags: 'slow',
 }, async () => {
   const { timeline } = await pageOf(
-    readFileSync(await logBug('torn-tail-left', newTempDir())),
+    readFileSync(await logBug('torn-tail-left', tempFolder())),
   )
   const steps = Array.from(timeline.event, (_, row) => timeline.message.at(row))
   expect(steps.slice(1, -1).join('; ')).toMatch(
@@ -351,7 +352,7 @@ test('a storage failure shows its steps and restarts, and no cluster', {
 })
 
 test('a stall names what repeats', { tags: 'slow' }, async () => {
-  const texts = await explain(readFileSync(await logBug('next-not-moved', newTempDir())))
+  const texts = await explain(readFileSync(await logBug('next-not-moved', tempFolder())))
   expect(texts).toEqual([
     expect.stringMatching(/server \d never stored leader \d’s entry/),
     expect.stringMatching(

@@ -1,8 +1,5 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
+import { readFileSync } from 'node:fs'
 import { Readable } from 'node:stream'
-import { onTestFinished } from 'vitest'
 import {
   type WriteOptions,
   type WrittenTimelines,
@@ -15,26 +12,12 @@ import {
 } from '../../../src/inspect/timeline/page/decode.ts'
 import { RawLines } from '../../../src/inspect/timeline/page/raw-lines.ts'
 import { Timeline } from '../../../src/inspect/timeline/page/timeline.ts'
+import { tempFolder } from '../../support/temp-folder.ts'
 
 /** Builds a test log, filling in a default time and test name for each line. */
 export function logOf(...lines: object[]): string {
   const full = lines.map((line, i) => ({ level: 30, time: i, test: 'a test', ...line }))
   return `${full.map((line) => JSON.stringify(line)).join('\n')}\n`
-}
-
-export function newTempDir(): string {
-  const path = mkdtempSync(join(tmpdir(), 'viz test '))
-  onTestFinished(() => rmSync(path, { recursive: true, force: true }))
-  return path
-}
-
-export function directoryOf(files: Record<string, string | Buffer>): string {
-  const root = newTempDir()
-  for (const [name, content] of Object.entries(files)) {
-    mkdirSync(dirname(join(root, name)), { recursive: true })
-    writeFileSync(join(root, name), content)
-  }
-  return root
 }
 
 export function logInput(text: string | Buffer, name = 'The log') {
@@ -45,7 +28,7 @@ export function write(
   text: string | Buffer,
   options: Partial<WriteOptions> = {},
 ): Promise<WrittenTimelines> {
-  return writeTimelines({ inputs: [logInput(text)], outDir: newTempDir(), ...options })
+  return writeTimelines({ inputs: [logInput(text)], outDir: tempFolder(), ...options })
 }
 
 export interface DecodedPage {

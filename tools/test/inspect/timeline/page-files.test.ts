@@ -2,7 +2,8 @@ import { chmodSync, readdirSync, readFileSync, statSync, writeFileSync } from 'n
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { runHere } from '../../support/run-here.ts'
-import { directoryOf, logOf, newTempDir, pageOf } from './logs.ts'
+import { tempFolder } from '../../support/temp-folder.ts'
+import { logOf, pageOf } from './logs.ts'
 
 const HISTORY = [
   { type: 'invoke', process: 0, f: 'read' },
@@ -21,7 +22,7 @@ describe.each([
     // With this set, --open starts no browser.
     vi.stubEnv('CI', 'true')
     onTestFinished(() => void vi.unstubAllEnvs())
-    const [input, outDir] = [join(directoryOf({ run: text }), 'run'), newTempDir()]
+    const [input, outDir] = [join(tempFolder({ run: text }), 'run'), tempFolder()]
     const paths = args.map((arg) => (arg === 'run' ? input : arg))
     const run = async () => {
       const main = `tools/src/inspect/${command}/cli.ts`

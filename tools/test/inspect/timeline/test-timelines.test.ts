@@ -4,8 +4,9 @@ import { expect, test } from 'vitest'
 import { writeLogTimelines } from '../../../src/inspect/timeline/index.ts'
 import { writeTestTimelines } from '../../../src/inspect/timeline/test-timelines.ts'
 import { beginFault } from '../../../src/sim/simulator/faults/index.ts'
+import { tempFolder } from '../../support/temp-folder.ts'
 import { currentLeader, realLog } from '../logs/real-logs.ts'
-import { logOf, newTempDir, readPage } from './logs.ts'
+import { logOf, readPage } from './logs.ts'
 
 test('our own logs get the same page by the short path as by the general one', async () => {
   const run = realLog({ test: 'a test' }, (simulation) => {
@@ -19,7 +20,7 @@ test('our own logs get the same page by the short path as by the general one', a
     time: 400,
     entries: [{ term: 1, command: 7 }],
   })
-  const folder = newTempDir()
+  const folder = tempFolder()
   const log = join(folder, 'run.log')
   writeFileSync(log, `${run}${learnersLine}\n{"time":401,"test":"cut off`)
   const [general = ''] = await writeLogTimelines(log, folder)
@@ -32,8 +33,8 @@ test('our own logs get the same page by the short path as by the general one', a
 })
 
 test('a missing or empty test log is an error that names it', async () => {
-  const log = join(newTempDir(), 'run.log')
-  const write = () => writeTestTimelines(log, newTempDir())
+  const log = join(tempFolder(), 'run.log')
+  const write = () => writeTestTimelines(log, tempFolder())
   await expect(write()).rejects.toThrow(`${log} cannot be read`)
   writeFileSync(log, '\n')
   await expect(write()).rejects.toThrow(`${log} contains no test log events`)

@@ -10,7 +10,8 @@ import { loadPart } from '../../../src/sim/explore/load.ts'
 import { readShortestCases } from '../../../src/sim/explore/shortest.ts'
 import { logCase } from '../../../src/sim/explore/timeline.ts'
 import { Simulation } from '../../../src/sim/simulator/simulation.ts'
-import { logOf, newTempDir, write } from './logs.ts'
+import { tempFolder } from '../../support/temp-folder.ts'
+import { logOf, write } from './logs.ts'
 
 const start = { event: 'test-start', servers: 2, seed: 1, msg: 'starts' }
 const leader = (server: number, term: number) => ({
@@ -56,7 +57,7 @@ test.for([...cases])(
   'a gallery bug that violates %s',
   { tags: 'slow', timeout: 60_000 },
   async ([invariant, { name, found }]) => {
-    const log = join(newTempDir(), 'run.log')
+    const log = join(tempFolder(), 'run.log')
     await logCase(
       await loadPart(await compileWithBug(findGalleryBug(name))),
       found,

@@ -8,16 +8,15 @@ import {
   mkdtempSync,
   readdirSync,
   readFileSync,
-  rmSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { beforeAll, expect, test } from 'vitest'
 import { ROOT } from '../../../src/base/cli/root.ts'
 import { exhaustiveUnless } from '../../support/sizes.ts'
+import { sharedTempFolder } from '../../support/temp-folder.ts'
 import { commitWorkingTree, putAndGet } from './fixtures.ts'
 
 const TIMEOUT_MS = 300_000
@@ -35,8 +34,7 @@ const HISTORY = [
   { type: 'ok', process: 2, f: 'get', key: 'x', value: null },
 ]
 
-const folder = mkdtempSync(join(tmpdir(), 'raft package '))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = sharedTempFolder()
 
 function run(cwd: string, command: string, ...args: string[]): string {
   return execFileSync(command, args, { cwd, encoding: 'utf8', stdio: 'pipe' })

@@ -1,18 +1,10 @@
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { onTestFinished } from 'vitest'
 import { freePorts } from '../../../src/live/processes/ports.ts'
-
-export function tempDir() {
-  const directory = mkdtempSync(join(tmpdir(), 'raft replica '))
-  onTestFinished(() => rmSync(directory, { recursive: true, maxRetries: 3 }))
-  return directory
-}
+import { tempFolder } from '../../support/temp-folder.ts'
 
 /** Addresses and directories for a cluster, and for one more server. */
 export async function planCluster(size: number) {
-  const directory = tempDir()
+  const directory = tempFolder()
   const ports = await freePorts(2 * size + 2)
   const list = (ids: number[]) =>
     ids.map((id) => `${id}=127.0.0.1:${ports[2 * id]}/${ports[2 * id + 1]}`).join()

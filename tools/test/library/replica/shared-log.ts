@@ -19,7 +19,7 @@ import { ReplayGuard } from '../../../src/library/replica/replay.ts'
 import { StateCheck } from '../../../src/library/replica/state-check.ts'
 import { Trust } from '../../../src/library/replica/trust.ts'
 import { Warnings } from '../../../src/library/replica/warnings.ts'
-import { tempDir } from './fixtures.ts'
+import { tempFolder } from '../../support/temp-folder.ts'
 
 export type List = { items: unknown[] }
 export type Apply = (state: List, command: never) => unknown
@@ -41,7 +41,7 @@ export function createServer(id = 0, apply: Apply = push, state = EMPTY.state) {
 export async function createCluster(...applies: Apply[]) {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] })
   onTestFinished(() => void vi.useRealTimers())
-  const directory = tempDir()
+  const directory = tempFolder()
   const log: Operation[] = []
   const raft = { base: { index: 0, term: 0 }, log: [] as never[] }
   const transfers: string[] = []

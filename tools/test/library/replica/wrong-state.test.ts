@@ -9,7 +9,7 @@ import { toCheckOperation } from '../../../src/library/replica/machine-store.ts'
 import { OutcomeRecord } from '../../../src/library/replica/outcome-record.ts'
 import { tally } from '../../../src/library/replica/tally.ts'
 import { seeded } from '../../../src/sim/harness/index.ts'
-import { tempDir } from './fixtures.ts'
+import { tempFolder } from '../../support/temp-folder.ts'
 import { type Apply, createCluster, type List, push } from './shared-log.ts'
 
 const IDS = [0, 1, 2]
@@ -269,7 +269,7 @@ test('no healthy machine raises an alarm, whatever restarts and snapshots it see
 })
 
 test('a damaged record never claims what it wasn’t told', () => {
-  const file = join(tempDir(), 'outcomes')
+  const file = join(tempFolder(), 'outcomes')
   const open = (lastLogIndex: number) =>
     new OutcomeRecord({
       file,
@@ -297,7 +297,7 @@ test('a damaged record never claims what it wasn’t told', () => {
 })
 
 test('a leader has written an outcome before its client can get the result', async () => {
-  const file = join(tempDir(), 'outcomes')
+  const file = join(tempFolder(), 'outcomes')
   let isLeader = false
   const log = { file, snapshotIndex: 0, lastLogIndex: 0 }
   const record = new OutcomeRecord({ ...log, isLeader: () => isLeader, onError: fail })

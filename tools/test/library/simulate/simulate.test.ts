@@ -11,7 +11,7 @@ import type { Step } from '../../../src/library/simulate/checker.ts'
 import { simulate } from '../../../src/library/simulate/index.ts'
 import { MachineRun } from '../../../src/library/simulate/machine-run.ts'
 import { findReducer } from '../../../src/library/simulate/reducer.ts'
-import { tempDir } from '../replica/fixtures.ts'
+import { tempFolder } from '../../support/temp-folder.ts'
 
 type Apply = (state: { n: number; x: unknown }, digit: number) => unknown
 
@@ -19,7 +19,7 @@ const command = (random: () => number) => Math.floor(random() * 10)
 const run = (apply: Apply, options = {}) =>
   simulate(
     { name: 'test', initial: { n: 0, x: null }, apply },
-    { command, outDir: tempDir(), ...options },
+    { command, outDir: tempFolder(), ...options },
   )
 const fail = () => {
   throw new Error('no')
@@ -146,7 +146,7 @@ test.each<[string, Apply]>([
 })
 
 test('tells a reducer that starts empty from a stateless machine', async () => {
-  const options = { command, seeds: 1, outDir: tempDir() }
+  const options = { command, seeds: 1, outDir: tempFolder() }
   const runWith = (apply: (state: object, digit: number) => object) =>
     simulate({ name: 'test', initial: {}, apply }, options)
   await expect(runWith((s, d) => ({ ...s, [d]: 1 }))).rejects.toThrow('Apply in Place')
@@ -178,7 +178,7 @@ test('a timer that would exit never makes a failing run pass', {
       const apply = (state) => void setTimeout(${callback}, 60_000, state.n++ * 0)
       await simulate({ name: 'test', initial: { n: 0 }, apply }, {
         command: () => 1, invariant: ({ n }) => n < ${limit}, seeds: 1,
-        outDir: ${JSON.stringify(tempDir())},
+        outDir: ${JSON.stringify(tempFolder())},
       }).then(() => console.log('passed'), (error) => console.log(error.message))`
     const args = ['--import', 'tsx', '--input-type=module', '-e', script]
     return execa(process.execPath, args, { cwd: ROOT, reject: false })
@@ -229,7 +229,7 @@ test('tells a reducer from a machine that only reorders its state', () => {
 })
 
 test('a seed replays its failure', async () => {
-  const options = { invariant: ({ n }: { n: number }) => n < 30, outDir: tempDir() }
+  const options = { invariant: ({ n }: { n: number }) => n < 30, outDir: tempFolder() }
   const add: Apply = (state, digit) => (state.n += digit)
   const { seed, message } = await run(add, options).catch((error) => error)
   await expect(run(add, { ...options, seed })).rejects.toMatchObject({ seed, message })

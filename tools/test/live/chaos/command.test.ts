@@ -1,23 +1,16 @@
 // @module-tag slow
 // @module-tag real-time
 /** Short runs of `npm run chaos` with real processes, on each kind of network. */
-import {
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs'
-import { tmpdir } from 'node:os'
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { ROOT } from '../../../src/base/cli/root.ts'
 import { findGalleryBug, portBugToPart } from '../../../src/base/parts/gallery-bugs.ts'
 import { whyNoNamespaces } from '../../../src/live/processes/unshare.ts'
 import { InvariantViolation } from '../../../src/sim/simulator/index.ts'
+import { tempFolder } from '../../support/temp-folder.ts'
 
-const ROOT = join(import.meta.dirname, '../../../..')
 vi.setConfig({ testTimeout: 240_000 })
 
 /** Null if namespaces are available. */
@@ -71,8 +64,7 @@ function readCommandLine(pid: string): string {
 }
 
 test('a short run over relays is linearizable, and keeps an earlier failure', async () => {
-  const outDir = mkdtempSync(join(tmpdir(), 'chaos-'))
-  onTestFinished(() => rmSync(outDir, { recursive: true }))
+  const outDir = tempFolder()
   mkdirSync(join(outDir, 'part6-seed-901'))
   writeFileSync(join(outDir, 'part6-seed-901/round-1.ndjson'), 'an earlier failure')
   const shortRun = ['--minutes', '0.1', '--network', 'relays', '--seed', '901']

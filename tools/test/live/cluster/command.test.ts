@@ -1,14 +1,14 @@
 // @module-tag slow
 // @module-tag real-time
 /** `npm run cluster`: access control, input validation and cleanup. */
-import { existsSync, mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { existsSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { execa } from 'execa'
 import { request } from 'undici'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import type { SavedRun } from '../../../src/live/cluster/page-data.ts'
 import { runHere } from '../../support/run-here.ts'
+import { tempFolder } from '../../support/temp-folder.ts'
 import { isProcessRunning, startClusterCommand } from './command.ts'
 
 /** Long enough for processes to start and exit on a busy machine. */
@@ -106,8 +106,7 @@ test('Ctrl-C exits with 0, and removes the data but no file that it named', asyn
 })
 
 test('with --data, the store and saved runs survive kill -9', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'raft-cluster-test-'))
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
+  const folder = tempFolder()
   const args = ['--servers', '5', '--part', 'part4', '--data', folder]
   const { command, ready } = await startClusterCommand(...args)
   expect(ready.part).toBe('part4')
@@ -142,8 +141,7 @@ test('with --data, the store and saved runs survive kill -9', async () => {
 })
 
 test('membership changes survive a restart with the same --data', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'raft-cluster-test-'))
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
+  const folder = tempFolder()
   const { command, ready, events } = await startClusterCommand('--data', folder)
   const act = async (body: object) => {
     const options = { method: 'POST', body: JSON.stringify(body) } as const

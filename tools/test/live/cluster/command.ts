@@ -5,8 +5,7 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { execa } from 'execa'
 import { onTestFinished } from 'vitest'
-
-const ROOT = join(import.meta.dirname, '../../../..')
+import { ROOT } from '../../../src/base/cli/root.ts'
 
 /** Occupy a default port, so that concurrent test clusters don't race for the range. */
 const portBlocker = createServer().listen(7000, '127.0.0.1').unref()

@@ -9,9 +9,9 @@ import {
   run,
   SERVER_PARTS,
   TIMEOUT_MS,
-  tempDirectory,
   toolCommand,
 } from '../../support/start-command.ts'
+import { tempFolder } from '../../support/temp-folder.ts'
 
 function failDirectorySync(code: string): string {
   return `{
@@ -32,7 +32,7 @@ const NO_LOCK_ADDON = `{
 }`
 
 function preloadEnv(code: string): Record<string, string> {
-  const file = join(tempDirectory(), 'preload.cjs')
+  const file = join(tempFolder(), 'preload.cjs')
   const syncExports = "require('node:module').syncBuiltinESMExports()"
   writeFileSync(file, `const fs = require('node:fs');${code};${syncExports}`)
   return { NODE_OPTIONS: `--require ${JSON.stringify(file)}` }
@@ -50,7 +50,7 @@ describe.each([
   test.each([...SERVER_PARTS.map((part) => [part, 'serve']), ['part7', 'restore']])(
     '%s %s prints one error and creates nothing',
     async (part, subcommand) => {
-      const parent = tempDirectory()
+      const parent = tempFolder()
       const address = `127.0.0.1:${(await freePorts(2)).join('/')}`
       const addressFlag =
         subcommand === 'serve' ? `--cluster=0=${address}` : `--address=${address}`
@@ -84,7 +84,7 @@ describe('on Windows', { timeout: TIMEOUT_MS }, () => {
   async function startReplica(code: string) {
     const [cluster, data] = [
       `0=127.0.0.1:${(await freePorts(2)).join('/')}`,
-      join(tempDirectory(), 'a/b'),
+      join(tempFolder(), 'a/b'),
     ]
     const windows = `{
       const { platform } = process

@@ -17,9 +17,9 @@ import {
   run,
   SERVER_PARTS,
   TIMEOUT_MS,
-  tempDirectory,
   toolCommand,
 } from '../../support/start-command.ts'
+import { tempFolder } from '../../support/temp-folder.ts'
 import { startClusterCommand } from '../cluster/command.ts'
 
 /** The first of five consecutive free ports. */
@@ -52,7 +52,7 @@ describe.each(SERVER_PARTS)('%s serve', { timeout: TIMEOUT_MS }, (part) => {
     const base = await freePortRange()
     await occupy(base + offset)
     const cluster = `--cluster=0=127.0.0.1:${base}/${base + 1}`
-    const args = [part, 'serve', '--id=0', cluster, '--data', tempDirectory()]
+    const args = [part, 'serve', '--id=0', cluster, '--data', tempFolder()]
     const { exitCode, stderr } = await run(['./raft.sh', ...args])
     expect(stderr).toMatch(/^error: .*--cluster.*$/)
     expect(stderr).toContain(`the ${kind} port ${base + offset} is already in use`)
@@ -79,7 +79,7 @@ describe('port options', { timeout: TIMEOUT_MS }, () => {
 
   test('a cluster listens on the requested ports', async () => {
     const base = await freePortRange()
-    const data = tempDirectory()
+    const data = tempFolder()
     const ports = [
       `--raft-port=${base}`,
       `--http-port=${base + 2}`,

@@ -1,17 +1,16 @@
 // @module-tag slow
 // @module-tag real-time
 /** The launcher of servers consults the source map only when a program crashes. */
-import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { execa } from 'execa'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { ROOT } from '../../../src/base/cli/root.ts'
+import { tempFolder } from '../../support/temp-folder.ts'
 
 /** Runs a program whose function `fail` throws in line 3, and ends with `lastLines`. */
 async function launch(...lastLines: readonly string[]) {
-  const folder = realpathSync(mkdtempSync(join(tmpdir(), 'raft-launcher-')))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const folder = tempFolder()
   const file = join(folder, 'program.ts')
   const lines = [
     "import { rmSync } from 'node:fs'",

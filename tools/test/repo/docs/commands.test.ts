@@ -4,11 +4,10 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { ROOT } from '../../../src/base/cli/root.ts'
 import { markdownFiles } from '../../../src/base/markdown/files.ts'
 import { firstMismatch, parseDocCommands } from './command-blocks.ts'
 import { COMMAND_TIMEOUT_MS, ScratchRepo } from './scratch.ts'
-
-const ROOT = join(import.meta.dirname, '../../../..')
 
 /** How much of a mismatched output to show. The end is the most useful part. */
 const MAX_SHOWN_LENGTH = 2_000

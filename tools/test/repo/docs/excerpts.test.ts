@@ -9,9 +9,8 @@ import {
   fillExcerpts,
   main,
 } from '../../../../scripts/docs/excerpts.ts'
+import { ROOT } from '../../../src/base/cli/root.ts'
 import { findDefinitions } from '../../../src/base/source/definitions.ts'
-
-const ROOT = join(import.meta.dirname, '../../../..')
 
 const SOURCE = `import { x } from 'y'
 

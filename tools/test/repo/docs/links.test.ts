@@ -2,11 +2,10 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { expect, test } from 'vitest'
+import { ROOT } from '../../../src/base/cli/root.ts'
 import { headingAnchor } from '../../../src/base/markdown/anchor.ts'
 import { markdownFiles } from '../../../src/base/markdown/files.ts'
 import { parseHeadings, parseLinks } from '../../../src/base/markdown/read.ts'
-
-const ROOT = join(import.meta.dirname, '../../../..')
 
 /** Hundreds of links point into the same few chapters. */
 const anchorsByFile = new Map<string, string[]>()

@@ -2,10 +2,9 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { ROOT } from '../../../src/base/cli/root.ts'
 import { markdownFiles } from '../../../src/base/markdown/files.ts'
 import { listFilesRecursively } from '../../../src/base/parts/files.ts'
-
-const ROOT = join(import.meta.dirname, '../../../..')
 
 const { scripts } = JSON.parse(read('package.json')) as { scripts: object }
 

@@ -1,8 +1,7 @@
 /** Compatibility of saved files. The samples predate format versioning. */
-import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, expect, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { FileStorage } from '../../../../part3/src/storage.ts'
 import { mergeShards, saveShard } from '../../../src/base/cli/shard.ts'
 import {
@@ -11,11 +10,11 @@ import {
 } from '../../../src/base/cli/versioned-json.ts'
 import { readCase, saveCase } from '../../../src/sim/explore/case.ts'
 import { runHere } from '../../support/run-here.ts'
+import { sharedTempFolder } from '../../support/temp-folder.ts'
 
 const SAMPLES_DIR = join(import.meta.dirname, 'files')
 const samplePath = (name: string) => join(SAMPLES_DIR, name)
-const folder = mkdtempSync(join(tmpdir(), 'raft-formats-'))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = sharedTempFolder()
 
 test('a saved case loads with or without a format version', async () => {
   const savedCase = await readCase(samplePath('case.json'))

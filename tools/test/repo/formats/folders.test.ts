@@ -4,18 +4,17 @@
  */
 import fs, { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pino } from 'pino'
-import { afterAll, expect, test, vi } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { ROOT } from '../../../src/base/cli/root.ts'
 import { listFolder } from '../../../src/base/parts/files.ts'
 import { freePorts } from '../../../src/live/processes/ports.ts'
 import { runHere } from '../../support/run-here.ts'
+import { sharedTempFolder } from '../../support/temp-folder.ts'
 
 const SAMPLES_DIR = join(import.meta.dirname, 'folders')
-const tempRoot = mkdtempSync(join(tmpdir(), 'raft-formats-'))
-afterAll(() => rmSync(tempRoot, { recursive: true }))
+const tempRoot = sharedTempFolder()
 
 /** For each writer, the parts that can open its directory. The others must reject it. */
 const COMPATIBLE_PARTS: Record<string, readonly string[]> = {

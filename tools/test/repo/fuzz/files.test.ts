@@ -1,9 +1,8 @@
 /** Malformed user files must produce a clear error and be left unmodified. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import fc from 'fast-check'
-import { afterAll, expect } from 'vitest'
+import { expect } from 'vitest'
 import { fillExcerpts } from '../../../../scripts/docs/excerpts.ts'
 import { UsageError } from '../../../src/base/cli/exit.ts'
 import { HistoryError } from '../../../src/inspect/histories/events.ts'
@@ -11,9 +10,9 @@ import { readHistory } from '../../../src/inspect/histories/read.ts'
 import { readCase } from '../../../src/sim/explore/case.ts'
 import { describeSchedule } from '../../../src/sim/explore/describe.ts'
 import { corrupted, fuzz } from '../../support/fuzz.ts'
+import { sharedTempFolder } from '../../support/temp-folder.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'fuzz '))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = sharedTempFolder()
 const file = join(folder, 'file')
 
 const CASE = {

@@ -6,9 +6,9 @@ import type * as Parser from '@actions/workflow-parser'
 import { build } from 'esbuild'
 import { expect, test } from 'vitest'
 import { parse } from 'yaml'
+import { ROOT } from '../../../src/base/cli/root.ts'
 import { listFolder } from '../../../src/base/parts/files.ts'
 
-const ROOT = join(import.meta.dirname, '../../../..')
 const WORKFLOWS_DIR = '.github/workflows'
 
 const read = (path: string) => readFileSync(join(ROOT, path), 'utf8')

@@ -1,14 +1,13 @@
 // @module-tag slow
 import { spawnSync } from 'node:child_process'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { ROOT } from '../../../src/base/cli/root.ts'
+import { tempFolder } from '../../support/temp-folder.ts'
 
 function runCheck(failing: string[], ...groups: string[]) {
-  const bin = mkdtempSync(join(tmpdir(), 'raft-check-'))
-  onTestFinished(() => rmSync(bin, { recursive: true }))
+  const bin = tempFolder()
   for (const name of ['tsc', 'biome', 'knip', 'tsx']) {
     const script = `#!/bin/sh\nexit ${Number(failing.includes(name))}\n`
     writeFileSync(join(bin, name), script, { mode: 0o755 })

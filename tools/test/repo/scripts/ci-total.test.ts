@@ -1,14 +1,13 @@
 /** The verdict at the end of .ci/run. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { runHere } from '../../support/run-here.ts'
+import { tempFolder } from '../../support/temp-folder.ts'
 
 /** @param reports each test's state, followed by its tags or the word `retried`. */
 async function total(reports: Record<string, object>, ...args: string[]) {
-  const directory = mkdtempSync(join(tmpdir(), 'raft-total-'))
-  onTestFinished(() => rmSync(directory, { recursive: true }))
+  const directory = tempFolder()
   writeFileSync(join(directory, 'steps'), '61.2 100.5 19.6 npm test\n')
   const quick = { a: 'passed', b: 'skipped' }
   for (const [i, [report, states]] of Object.entries({ quick, ...reports }).entries()) {

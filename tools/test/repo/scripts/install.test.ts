@@ -9,25 +9,24 @@ import {
   cpSync,
   existsSync,
   mkdirSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
   rmSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { execa, execaSync } from 'execa'
-import { afterEach, beforeEach, expect, test } from 'vitest'
+import { beforeEach, expect, test } from 'vitest'
+import { ROOT } from '../../../src/base/cli/root.ts'
+import { tempFolder } from '../../support/temp-folder.ts'
 
-const ROOT = join(import.meta.dirname, '../../../..')
 const LOCKFILE = 'lockfileVersion: 9\n'
 
 let folder: string
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'raft install '))
+  folder = tempFolder()
   mkdirSync(join(folder, 'bin'))
   fakeNode('v20.19.0')
   fakeCommand('npx', 'echo "npx $*" >&2')
@@ -50,8 +49,6 @@ beforeEach(() => {
   writeFileSync(join(folder, 'pnpm-lock.yaml'), LOCKFILE)
   writeFileSync(join(folder, 'node_modules/.pnpm/lock.yaml'), LOCKFILE)
 })
-
-afterEach(() => rmSync(folder, { recursive: true }))
 
 function fakeCommand(name: string, script: string): void {
   const options = { mode: 0o755 }

@@ -1,21 +1,20 @@
 // @module-tag slow
 /** `npm test` never leaves out a test of code that the reader has edited. */
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { describe, expect, onTestFinished, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { repeatedTests } from '../../../../scripts/testing/left-out.ts'
 import { currentFileList, FILE_LIST } from '../../../src/base/parts/released-part.ts'
 import { GIT_OPTIONS } from '../../support/git.ts'
+import { tempFolder } from '../../support/temp-folder.ts'
 
 const PLUMBING = ['test/operation/server.test.ts', 'test/storage/log.test.ts']
 const FILES = ['src/raft.ts', 'test/lab.ts', 'test/rules.test.ts', ...PLUMBING]
 const plumbingOf = (part: string) => PLUMBING.map((file) => `${part}/${file}`)
 
 function newCheckout(hasGit: boolean) {
-  const root = mkdtempSync(join(tmpdir(), 'raft-left-out-'))
-  onTestFinished(() => rmSync(root, { recursive: true }))
+  const root = tempFolder()
   const write = (path: string, text: string) => {
     mkdirSync(dirname(join(root, path)), { recursive: true })
     writeFileSync(join(root, path), text)

@@ -12,8 +12,8 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { execa } from 'execa'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { ROOT } from '../../../src/base/cli/root.ts'
 
-const ROOT = join(import.meta.dirname, '../../../..')
 const PASSING_TEST = `import { test } from 'vitest'
   test('passes', () => {})`
 const FLAKY_TEST = `import { describe, expect, test } from 'vitest'

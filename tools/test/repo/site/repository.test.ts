@@ -1,15 +1,14 @@
 // @module-tag slow
 /** The site's link to the repository and its clone commands. */
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { findRepository } from '../../../../docs/.vitepress/repository.ts'
+import { tempFolder } from '../../support/temp-folder.ts'
 
 function checkout(origin: string | null): string {
-  const root = mkdtempSync(join(tmpdir(), 'raft-origin-'))
-  onTestFinished(() => rmSync(root, { recursive: true }))
+  const root = tempFolder()
   execFileSync('git', ['init', '--quiet', '--template=', root])
   if (origin) execFileSync('git', ['-C', root, 'remote', 'add', 'origin', origin])
   return root

@@ -9,6 +9,7 @@ import type { Browser, BrowserContextOptions, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, inject, test, vi } from 'vitest'
 import { CHAPTERS, GUIDES } from '../../../../docs/.vitepress/sidebar.ts'
 import cases from '../../../../playground/src/explorer/cases.json' with { type: 'json' }
+import { ROOT } from '../../../src/base/cli/root.ts'
 import { listFilesRecursively, listFolder } from '../../../src/base/parts/files.ts'
 import { readGallery } from '../../../src/base/parts/gallery-bugs.ts'
 import { launchBrowser } from '../../../src/repo/browser/launch.ts'
@@ -18,8 +19,6 @@ import { pageTest } from '../../support/page-test.ts'
 import { quote } from '../../support/quote.ts'
 import { exhaustiveUnless } from '../../support/sizes.ts'
 import { BASE, serveSite } from './site.ts'
-
-const ROOT = join(import.meta.dirname, '../../../..')
 
 /** Real time allowed for building the site and launching a browser. */
 const BUILD_TIMEOUT_MS = 1_500_000

@@ -1,8 +1,8 @@
 import { join } from 'node:path'
 import { execa } from 'execa'
 import { preview } from 'vite'
+import { ROOT } from '../../../src/base/cli/root.ts'
 
-const ROOT = join(import.meta.dirname, '../../../..')
 const VITEPRESS = join(ROOT, 'docs/node_modules/.bin/vitepress')
 
 /** The tests run under a base path, as the site does on GitHub Pages. */

@@ -1,18 +1,17 @@
 // @module-tag slow
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import fc from 'fast-check'
-import { afterAll, beforeEach, expect, test, vi } from 'vitest'
+import { beforeEach, expect, test, vi } from 'vitest'
 import { readGallery } from '../../../src/base/parts/gallery-bugs.ts'
 import { saveCase } from '../../../src/sim/explore/case.ts'
 import { type ExploreOptions, shardSeedRange } from '../../../src/sim/explore/options.ts'
 import { seeded } from '../../../src/sim/harness/seeded.ts'
 import { runHere } from '../../support/run-here.ts'
+import { sharedTempFolder } from '../../support/temp-folder.ts'
 import { findFailingSeed, SLOW } from './helpers.ts'
 
-const directory = mkdtempSync(join(tmpdir(), 'raft-explore-'))
-afterAll(() => rmSync(directory, { recursive: true }))
+const directory = sharedTempFolder()
 
 const EMPTY_SCHEDULE = {
   seed: 1,

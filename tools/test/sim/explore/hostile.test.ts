@@ -1,10 +1,9 @@
 // @module-tag slow
 /** Misbehaving parts, case files and systems that the explorer must handle. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { execaSync } from 'execa'
-import { afterAll, describe, expect, test, vi } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import { ROOT } from '../../../src/base/cli/root.ts'
 import { compilePart } from '../../../src/base/parts/compile.ts'
 import { readCase, saveCase } from '../../../src/sim/explore/case.ts'
@@ -13,10 +12,10 @@ import { loadPart } from '../../../src/sim/explore/load.ts'
 import { runSchedule } from '../../../src/sim/explore/run.ts'
 import { generatorOptionsFor } from '../../../src/sim/explore/search.ts'
 import { makePipe } from '../../support/pipe.ts'
+import { sharedTempFolder } from '../../support/temp-folder.ts'
 import { defaultSchedule, SLOW } from './helpers.ts'
 
-const directory = mkdtempSync(join(tmpdir(), 'hostile cases '))
-afterAll(() => rmSync(directory, { recursive: true }))
+const directory = sharedTempFolder()
 
 const RAFT_FILE = 'part1/src/raft.ts'
 const SOURCE = readFileSync(join(ROOT, RAFT_FILE), 'utf8')

@@ -1,9 +1,6 @@
-// @module-tag slow
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { execa } from 'execa'
-import { afterAll, expect, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { ROOT } from '../../../src/base/cli/root.ts'
 import { readCase, saveCase } from '../../../src/sim/explore/case.ts'
 import {
@@ -11,10 +8,10 @@ import {
   createModelCheckTask,
 } from '../../../src/sim/explore/model-check.ts'
 import { search } from '../../../src/sim/model-check/task.ts'
+import { sharedTempFolder } from '../../support/temp-folder.ts'
 import { loadPartWithBug, SLOW } from './helpers.ts'
 
-const directory = mkdtempSync(join(tmpdir(), 'raft-every-'))
-afterAll(() => rmSync(directory, { recursive: true }))
+const directory = sharedTempFolder()
 
 function explore(...args: string[]) {
   const main = join(ROOT, 'tools/src/sim/explore/cli.ts')

@@ -1,0 +1,35 @@
+/** Temporary folders. Their names have a space, which our code must cope with. */
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { afterAll, onTestFinished } from 'vitest'
+
+/** Contents by relative path. */
+type Files = Readonly<Record<string, string | Buffer>>
+
+/** A folder with these files, which lasts until the current test ends. */
+export function tempFolder(files: Files = {}): string {
+  const folder = createFolder(onTestFinished)
+  writeFiles(folder, files)
+  return folder
+}
+
+/** A folder that lasts until all the tests in the current file or suite have ended. */
+export function sharedTempFolder(): string {
+  return createFolder(afterAll)
+}
+
+/** Creates any missing folders too. */
+export function writeFiles(root: string, files: Files): void {
+  for (const [path, contents] of Object.entries(files)) {
+    mkdirSync(dirname(join(root, path)), { recursive: true })
+    writeFileSync(join(root, path), contents)
+  }
+}
+
+function createFolder(onEnd: (cleanUp: () => void) => void): string {
+  const folder = mkdtempSync(join(tmpdir(), 'raft test '))
+  // A server that is still shutting down may add a file.
+  onEnd(() => rmSync(folder, { recursive: true, force: true, maxRetries: 3 }))
+  return folder
+}
