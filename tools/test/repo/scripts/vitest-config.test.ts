@@ -20,8 +20,8 @@ const FLAKY_TEST = `import { describe, expect, test } from 'vitest'
   let attempts = 0
   describe('a suite', () => test('fails once', () => expect(++attempts).toBe(2)))`
 const FAILS_ONCE = `import { test } from 'vitest'
-  import { defineScenarios, TestRun } from '../../../src/sim/harness/index.ts'
-  import { InvariantViolation } from '../../../src/sim/simulator/index.ts'
+  import { defineScenarios, TestRun } from '../../tools/src/sim/harness/index.ts'
+  import { InvariantViolation } from '../../tools/src/sim/simulator/index.ts'
   const once = (error) => () => {
     const thrown = error
     error = null
