@@ -29,7 +29,7 @@ jobs:
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
           node-version: ${{ matrix.node }}
-      - run: npm test
+      - run: npm test -- .
   ci:
     runs-on: ubuntu-24.04
     # The network namespace tests need root and mounts. --init reaps killed servers.

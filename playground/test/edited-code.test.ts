@@ -1,3 +1,4 @@
+// @module-tag slow
 /** The user's own code changes: running them, stopping them and sharing them. */
 import { runInThisContext } from 'node:vm'
 import { expect, onTestFinished, test, vi } from 'vitest'

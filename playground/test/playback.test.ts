@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Playing, rewinding and deterministic replay. */
 import { expect, test } from 'vitest'
 import type { Recording } from '../src/sim/action.ts'

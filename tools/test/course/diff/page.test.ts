@@ -1,3 +1,4 @@
+// @module-tag slow
 /** How parts-diff compares two parts and renders the result. */
 import { cpSync, mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'

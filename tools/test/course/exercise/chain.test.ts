@@ -1,3 +1,4 @@
+// @module-tag slow
 /** One learner's way from part 1 to part 7, with a type check at each step. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Which hint a failing test selects for a method. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** From the replies of the process that runs a student's code to a row of the sheet. */
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** A failing page names the events that the failure cites, and only what they show. */
 import { readFileSync } from 'node:fs'
 import fc from 'fast-check'

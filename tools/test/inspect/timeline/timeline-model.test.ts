@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, test } from 'vitest'
 import { escapeControlChars } from '../../../src/inspect/logs/shared/text.ts'
 import { messageArrows } from '../../../src/inspect/timeline/page/arrows.ts'
