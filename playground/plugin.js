@@ -9,7 +9,7 @@ export function mistakes(readSource) {
     return loaded
   }
   return {
-    name: 'mistakes',
+    name: 'gallery',
     enforce: 'pre',
     async configureVitest(vitest) {
       const plugin = await load()

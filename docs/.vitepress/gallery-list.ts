@@ -15,7 +15,7 @@ const CASES: Record<string, { violation: { invariant: string } }> = cases
 export function listGalleryBugs(md: MarkdownRenderer): void {
   md.core.ruler.before('block', 'gallery-list', (state) => {
     state.src = state.src.replace(MARKER, () => {
-      const { mistakes: bugs } = readGallery()
+      const { bugs } = readGallery()
       const parts = [...new Set(bugs.map(({ part }) => part))].sort()
       return parts
         .flatMap((part) => [
@@ -46,7 +46,7 @@ export function linkGalleryRuns({ tokens }: { tokens: Token[] }): void {
 
 /** It has no blank line, so Markdown leaves it alone, and `v-pre` makes Vue do so. */
 function renderBug(bug: GalleryBug, text: (raw: string) => string): string {
-  const { name, title, story, breaks, seen, path, diff } = bug
+  const { name, title, description, breaks, seen, path, diff } = bug
   const run = RUNS[name]
   const { invariant = '' } = run ?? CASES[name]?.violation ?? {}
   const hunks = diff.slice(diff.indexOf('@@'))
@@ -57,7 +57,7 @@ function renderBug(bug: GalleryBug, text: (raw: string) => string): string {
   return [
     `<details class="bug" id="${text(name)}" v-pre>`,
     `<summary>${text(title)} <small>${text(invariant)}</small></summary>`,
-    `<p>${text(story)}</p>`,
+    `<p>${text(description)}</p>`,
     `<p><b>Violates</b> ${text(breaks)}<br><b>Seen:</b> ${text(seen)}</p>`,
     `<p>The change to <code>${text(path)}</code>:</p>`,
     `<div class="language-diff">${renderFence(hunks, 'diff')}</div>`,

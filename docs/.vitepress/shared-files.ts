@@ -5,7 +5,7 @@ import { ROOT } from '../../tools/src/base/cli/root.ts'
 import { isPartSource } from '../../tools/src/base/parts/find.ts'
 import { findGalleryBug } from '../../tools/src/base/parts/gallery-bugs.ts'
 
-const BUG_QUERY_PATTERN = /\?mistake=([a-z0-9-]+)$/
+const BUG_QUERY_PATTERN = /\?bug=([a-z0-9-]+)$/
 
 /** The subset of Rollup's plugin context that we use. */
 interface ModuleLoader {

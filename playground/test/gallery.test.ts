@@ -41,7 +41,7 @@ function failingRecording({ run }: GalleryBug) {
 }
 
 test('the playground includes every gallery bug', () => {
-  const names = readGallery().mistakes.map(({ name }) => name)
+  const names = readGallery().bugs.map(({ name }) => name)
   expect(GALLERY.map(({ name }) => name)).toEqual(names)
   const storedNames = Object.keys({ ...runs, ...cases, ...shortest })
   expect(names).toEqual(expect.arrayContaining(storedNames))

@@ -34,7 +34,7 @@ test('the page’s puzzles have the same numbers and order as the CLI’s', () =
 })
 
 test('the page can show the buggy file of every puzzle', async () => {
-  for (const { number, mistake: bug } of readPuzzles()) {
+  for (const { number, bug } of readPuzzles()) {
     const pagePuzzle = PUZZLES.find((puzzle) => puzzle.number === number)
     if (pagePuzzle)
       expect(Object.keys(await loadSources(pagePuzzle.part))).toContain(bug.path)
@@ -58,7 +58,7 @@ test.each(SAMPLE_PUZZLES)(
     expect(sources[`part${part}/${file}`]).not.toBe(text)
     expect(hints).toHaveLength(3)
     for (const line of lines) expect(checkGuess(puzzle, file, line)).toBe('right')
-    const { mistake: bug } = readPuzzles().find((entry) => entry.number === number) ?? {}
+    const { bug } = readPuzzles().find((entry) => entry.number === number) ?? {}
     expect(explanation.title).toBe(bug?.title)
     const target = fromHash(puzzle.run)
     if (!target || !('recording' in target)) throw new Error('no run')

@@ -69,7 +69,7 @@ Date.now = () => Date.UTC(2026, 0)
 process.exitCode = await runMain(async () => {
   if (!(Number(options.seconds) > 0))
     throw new UsageError(`--seconds ${options.seconds}: it must be a positive number`)
-  const bugs = names.length > 0 ? names.map(findGalleryBug) : readGallery().mistakes
+  const bugs = names.length > 0 ? names.map(findGalleryBug) : readGallery().bugs
   const vite = await createServer({
     configFile: false,
     root: join(ROOT, 'playground'),

@@ -22,7 +22,7 @@ import {
 import { loadPart } from '../../tools/src/sim/explore/load.ts'
 import { runSchedule } from '../../tools/src/sim/explore/run.ts'
 
-const { mistakes: bugs } = readGallery()
+const { bugs } = readGallery()
 const requestedNames = process.argv.slice(2)
 const savedSeeds = readPuzzleSeeds()
 const seedsByBug = new Map<string, PuzzleSeedEntry>(

@@ -12,7 +12,7 @@ export interface GalleryBug {
   readonly group: string
   /** The requirement in the paper that the bug violates. */
   readonly breaks: string
-  readonly story: string
+  readonly description: string
   readonly part: number
   readonly diff: string
   /** Whether the bug only shows with lease reads enabled. */

@@ -56,7 +56,7 @@ const EXPLORER_NOTE =
   'clock skew. The explorer can, with these steps:'
 
 export function variantForBug(bug: GalleryBug): Variant {
-  const { part, name, title, story: description, breaks, diff, run, steps, lease } = bug
+  const { part, name, title, description, breaks, diff, run, steps, lease } = bug
   const explorerCase = {
     steps,
     run: async () => (await import('../explorer/run.ts')).runCase(bug),

@@ -4,7 +4,7 @@ import * as esbuild from 'esbuild'
 import { UsageError } from '../cli/exit.ts'
 import { ROOT } from '../cli/root.ts'
 import { sourceInCopy } from './copy.ts'
-import { isExerciseOrPuzzle, LAB_FILE, listParts } from './find.ts'
+import { ADAPTER_FILE, isExerciseOrPuzzle, listParts } from './find.ts'
 import { prepareCopy } from './prepare.ts'
 import { SOURCE_MAP_MARKER } from './source-map.ts'
 
@@ -61,7 +61,7 @@ export async function compileFolder(folder: string): Promise<string> {
 
 /** @throws UsageError when it cannot be compiled. */
 async function compile(name: string, plugins: esbuild.Plugin[]): Promise<string> {
-  const entry = join(ROOT, name, LAB_FILE)
+  const entry = join(ROOT, name, ADAPTER_FILE)
   if (isExerciseOrPuzzle(name)) prepareCopy(ROOT, name)
   const options: esbuild.BuildOptions = {
     absWorkingDir: ROOT,

@@ -5,7 +5,7 @@ import { relativePath, slashed } from '../cli/platform.ts'
 import { ROOT } from '../cli/root.ts'
 
 /** The simulator adapter. A folder counts as a part if it has this file. */
-export const LAB_FILE = 'test/lab.ts'
+export const ADAPTER_FILE = 'test/lab.ts'
 
 /** Where the student's working copies live. */
 const EXERCISE_PATTERN = /^exercises\//
@@ -14,7 +14,9 @@ const PUZZLE_PATTERN = /^puzzles\/\d+\/part\d+$/
 /** The parts of the tutorial, in order. */
 export function listParts(root: string): string[] {
   return readdirSync(root)
-    .filter((name) => /^part\d+$/.test(name) && existsSync(join(root, name, LAB_FILE)))
+    .filter(
+      (name) => /^part\d+$/.test(name) && existsSync(join(root, name, ADAPTER_FILE)),
+    )
     .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }))
 }
 
@@ -40,11 +42,12 @@ function resolveInCheckout(argument: string): string {
 
 /** Takes a name as `resolvePart` returns it, like `exercises/part1`. */
 export function isExercise(name: string): boolean {
-  return EXERCISE_PATTERN.test(name) && existsSync(join(ROOT, name, LAB_FILE))
+  return EXERCISE_PATTERN.test(name) && existsSync(join(ROOT, name, ADAPTER_FILE))
 }
 
 export function isExerciseOrPuzzle(name: string): boolean {
-  const isPuzzle = PUZZLE_PATTERN.test(name) && existsSync(join(ROOT, name, LAB_FILE))
+  const isPuzzle =
+    PUZZLE_PATTERN.test(name) && existsSync(join(ROOT, name, ADAPTER_FILE))
   return isPuzzle || isExercise(name)
 }
 

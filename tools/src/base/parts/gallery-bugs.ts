@@ -33,7 +33,7 @@ export interface GalleryBug {
   /** Real systems that had this bug. */
   readonly seen: string
   /** The consequences. */
-  readonly story: string
+  readonly description: string
   /** Whether the bug only shows with lease reads. */
   readonly lease: boolean
   /** Whether it only shows when servers have different election timeouts. */
@@ -47,7 +47,7 @@ export interface GalleryBug {
 }
 
 export interface Gallery {
-  readonly mistakes: readonly GalleryBug[]
+  readonly bugs: readonly GalleryBug[]
   /** One message per invalid file. The other files are still usable. */
   readonly problems: readonly string[]
 }
@@ -67,7 +67,7 @@ export function readGallery(folder = GALLERY_DIR): Gallery {
   bugs.sort(
     (a, b) => groupIndex(a) - groupIndex(b) || a.name.localeCompare(b.name, 'en'),
   )
-  return { mistakes: bugs, problems }
+  return { bugs, problems }
 }
 
 /** @throws UsageError if the gallery has no such bug. */
@@ -172,7 +172,7 @@ function readBug(folder: string, name: string): GalleryBug {
     group,
     breaks: requireField('breaks'),
     seen: requireField('seen'),
-    story: description.replaceAll('\n', ' ').trim(),
+    description: description.replaceAll('\n', ' ').trim(),
     lease: fields.get('lease') === 'yes',
     mixedTimeouts: fields.get('timeouts') === 'mixed',
     heldRequests: fields.get('requests') === 'held',

@@ -5,7 +5,7 @@ import { createTempDir } from '../../base/cli/cleanup.ts'
 import { UsageError } from '../../base/cli/exit.ts'
 import { copyRecursively } from '../../base/cli/files.ts'
 import { readText } from '../../base/cli/read-text.ts'
-import { basePartName, LAB_FILE, listParts } from '../../base/parts/find.ts'
+import { ADAPTER_FILE, basePartName, listParts } from '../../base/parts/find.ts'
 import { filesInSrc } from '../../base/parts/imports.ts'
 import { linkPackages } from '../../base/parts/packages.ts'
 import { copyWork, moveToBackup } from './backup.ts'
@@ -144,7 +144,7 @@ function earlierExercise({ root, part, from = '' }: ExerciseOptions): string {
   const parts = listParts(root)
   const allowedParts = parts.slice(0, parts.indexOf(part) + 1)
   const isExercise =
-    existsSync(join(from, LAB_FILE)) && from !== join(root, basename(from))
+    existsSync(join(from, ADAPTER_FILE)) && from !== join(root, basename(from))
   if (isExercise && allowedParts.includes(basePartName(from))) {
     const broken = firstSyntaxError(from)
     if (!broken) return from

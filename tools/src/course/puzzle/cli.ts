@@ -59,7 +59,7 @@ function currentPuzzle(requestedNumber?: number): CurrentPuzzle {
         : `puzzle ${requestedNumber} has not been opened; omit --again to open it`,
     )
   }
-  return { puzzle, solution: solutionForBug(puzzle.mistake), attempt }
+  return { puzzle, solution: solutionForBug(puzzle.bug), attempt }
 }
 
 async function openPuzzle(options: PuzzleOptions): Promise<number> {
@@ -78,7 +78,7 @@ async function openPuzzle(options: PuzzleOptions): Promise<number> {
   const lastAttempt = progress.attempts[number]
   const isOpen = lastAttempt?.state === 'open'
   const seed = options.seed ?? (isOpen ? lastAttempt.seed : puzzle.seed)
-  const solution = solutionForBug(puzzle.mistake)
+  const solution = solutionForBug(puzzle.bug)
   const artifacts = await preparePuzzle(puzzle, solution, seed)
   // A solved puzzle stays solved, even if it is opened again.
   const attempt: Attempt =
@@ -115,7 +115,7 @@ function choosePuzzle(
   const matching = puzzles.filter(
     (puzzle) =>
       (difficulty === undefined || puzzle.difficulty === difficulty) &&
-      (part === undefined || puzzle.mistake.part === part),
+      (part === undefined || puzzle.bug.part === part),
   )
   const activePuzzle = matching.find((puzzle) => puzzle.number === current)
   if (activePuzzle && !next) return activePuzzle
@@ -130,7 +130,7 @@ function toJson(
   { puzzle, solution, attempt }: CurrentPuzzle,
   artifacts: PuzzleArtifacts,
 ): object {
-  const { number, difficulty, mistake: bug } = puzzle
+  const { number, difficulty, bug } = puzzle
   const { log, timeline, picture } = artifacts
   const { schedule, violation } = artifacts.case
   const { state, seed, tries, hints } = attempt
@@ -153,7 +153,7 @@ function toJson(
 
 async function showHint({ json }: PuzzleOptions): Promise<number> {
   const { puzzle, solution, attempt } = currentPuzzle()
-  const allHints = hintsFor(solution, puzzle.mistake)
+  const allHints = hintsFor(solution, puzzle.bug)
   const hintCount = Math.min(attempt.hints + 1, allHints.length)
   await saveAttempt(puzzle.number, { ...attempt, hints: hintCount })
   const revealed = allHints.slice(0, hintCount)
@@ -178,7 +178,7 @@ async function submitGuess(guess: string, { json }: PuzzleOptions): Promise<numb
     state: isRight ? 'solved' : attempt.state,
   }
   await saveAttempt(puzzle.number, updated, isRight)
-  const explanation = isRight ? explainPuzzle(puzzle.mistake, solution) : null
+  const explanation = isRight ? explainPuzzle(puzzle.bug, solution) : null
   if (json) {
     const { tries, hints } = updated
     printVerbatim(
@@ -195,7 +195,7 @@ async function giveUp({ json }: PuzzleOptions): Promise<number> {
   const { puzzle, solution, attempt } = currentPuzzle()
   const state = attempt.state === 'solved' ? 'solved' : 'given up'
   await saveAttempt(puzzle.number, { ...attempt, state }, true)
-  const explanation = explainPuzzle(puzzle.mistake, solution)
+  const explanation = explainPuzzle(puzzle.bug, solution)
   if (json) printVerbatim(JSON.stringify({ puzzle: puzzle.number, explanation }))
   else printExplanation(explanation)
   return 0
@@ -225,7 +225,7 @@ function listPuzzles({ json, part, difficulty }: PuzzleOptions): number {
   const progress = readProgress()
   const puzzles = readPuzzles()
   const rows = puzzles
-    .map(({ number, mistake: bug, difficulty }): PuzzleListRow => {
+    .map(({ number, bug, difficulty }): PuzzleListRow => {
       const state = progress.attempts[number]?.state ?? null
       return { puzzle: number, part: bug.part, difficulty, state }
     })

@@ -10,7 +10,7 @@ export function explainPuzzle(
   bug: GalleryBug,
   solution: PuzzleSolution,
 ): PuzzleExplanation {
-  const { name, title, story, breaks, seen, path } = bug
+  const { name, title, description: story, breaks, seen, path } = bug
   const { file, lines, text } = solution
   // The gallery's diff has its own line numbers, and comments that the puzzle lacks.
   const original = readFileSync(join(ROOT, path), 'utf8')

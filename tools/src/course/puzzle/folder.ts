@@ -17,7 +17,7 @@ import type { Puzzle } from './puzzles.ts'
 import { solutionForBug } from './solution.ts'
 
 /** The directory with the code, named after the part. */
-export function puzzleCodeDir({ number, mistake: bug }: Puzzle): string {
+export function puzzleCodeDir({ number, bug }: Puzzle): string {
   return join(PUZZLES_FOLDER, String(number), bug.part)
 }
 
@@ -38,7 +38,7 @@ export function createPuzzleDir(puzzle: Puzzle, solution: PuzzleSolution): void 
 }
 
 function copyPart(puzzle: Puzzle, solution: PuzzleSolution, folder: string): void {
-  const { part } = puzzle.mistake
+  const { part } = puzzle.bug
   cpSync(join(ROOT, part), folder, {
     recursive: true,
     filter: (path) => !EXCLUDED_NAMES.includes(basename(path)) && !path.endsWith('.md'),
@@ -50,11 +50,7 @@ function copyPart(puzzle: Puzzle, solution: PuzzleSolution, folder: string): voi
 }
 
 /** What `createPuzzleDir` makes of these files of the part. */
-export function puzzleFiles(
-  { mistake: bug }: Puzzle,
-  part: Files,
-  folder: string,
-): Files {
+export function puzzleFiles({ bug }: Puzzle, part: Files, folder: string): Files {
   const toRoot = pathToRoot(ROOT, folder)
   const { file, text } = solutionForBug(
     bug,
@@ -105,7 +101,7 @@ export function resolveGuess(
     )
   }
   const editedText = readText(join(puzzleCodeDir(puzzle), 'src', source))
-  const partDir = join(ROOT, puzzle.mistake.part)
+  const partDir = join(ROOT, puzzle.bug.part)
   const file = findSource(partDir, `src/${source}`) ?? `src/${source}`
   const lineCount = editedText.trimEnd().split('\n').length
   const line = Number(digits)

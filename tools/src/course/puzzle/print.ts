@@ -21,7 +21,7 @@ export function printPuzzle(
   artifacts: PuzzleArtifacts,
   solvedText: string,
 ): void {
-  const { mistake: bug, difficulty, number } = puzzle
+  const { bug, difficulty, number } = puzzle
   const { schedule, violation } = artifacts.case
   printLine(
     `${colorize('bold', `Puzzle ${number}`)}: ${bug.part}, ${difficulty} (${solvedText})\n`,

@@ -18,7 +18,7 @@ export type Difficulty = (typeof DIFFICULTIES)[number]
 
 export interface Puzzle {
   readonly number: number
-  readonly mistake: GalleryBug
+  readonly bug: GalleryBug
   readonly difficulty: Difficulty
   readonly seed: number
 }
@@ -39,16 +39,16 @@ const MEDIUM_LIMITS: Pick<PuzzleSeedEntry, 'seed' | 'events'> = {
  */
 export function readPuzzles(): Puzzle[] {
   const seedEntries = readPuzzleSeeds()
-  const puzzles = readGallery().mistakes.flatMap((bug): Puzzle[] => {
+  const puzzles = readGallery().bugs.flatMap((bug): Puzzle[] => {
     const entry = seedEntries[bug.name]
     if (!entry) return []
     const { number, seed } = entry
-    return [{ number, mistake: bug, seed, difficulty: difficultyOf(entry) }]
+    return [{ number, bug, seed, difficulty: difficultyOf(entry) }]
   })
   return puzzles.sort(
     (a, b) =>
       difficultyRank(a) - difficultyRank(b) ||
-      a.mistake.part.localeCompare(b.mistake.part, 'en', { numeric: true }) ||
+      a.bug.part.localeCompare(b.bug.part, 'en', { numeric: true }) ||
       a.number - b.number,
   )
 }

@@ -40,13 +40,13 @@ export async function preparePuzzle(
 ): Promise<PuzzleArtifacts> {
   createPuzzleDir(puzzle, solution)
   const file = caseFile(puzzle, seed)
-  const { name: bugName, part: partName, path } = puzzle.mistake
+  const { name: bugName, part: partName, path } = puzzle.bug
   // A short run teaches best, but a reader who passes a seed wants a different one.
   const shortestCase = seed === puzzle.seed ? readShortestCases()[bugName] : undefined
   const part = await loadPart(await compilePart(partName, { path, text: solution.text }))
   const failingCase = existsSync(file)
     ? await readCase(file)
-    : (shortestCase ?? (await findRunOfBug(part, puzzle.mistake, seed)))
+    : (shortestCase ?? (await findRunOfBug(part, puzzle.bug, seed)))
   if (!failingCase) {
     throw new UsageError(
       `found no failing run for puzzle ${puzzle.number} starting at seed ${seed}`,

@@ -27,9 +27,9 @@ type Outcome = 'done' | 'not done' | 'unknown' | 'stale'
 export interface OperationBar {
   /** Position in `lanes`. */
   readonly lane: number
-  /** The request (`asks`) and the response (`told`), abbreviated to fit on a bar. */
-  readonly asks: string
-  readonly told: string
+  /** The request and the response, abbreviated to fit on a bar. */
+  readonly request: string
+  readonly response: string
   /** The unabbreviated description. */
   readonly detail: string
   readonly outcome: Outcome
@@ -244,8 +244,8 @@ function toBar(
   const to = isPending ? null : returnedAt
   return {
     lane: lanes.indexOf(process),
-    asks: describeRequest(operation, key, BAR_VALUE_LENGTH),
-    told:
+    request: describeRequest(operation, key, BAR_VALUE_LENGTH),
+    response:
       outcome === 'not done'
         ? 'not done'
         : describeResponse(operation, response, BAR_VALUE_LENGTH),

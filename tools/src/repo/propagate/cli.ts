@@ -96,7 +96,7 @@ function refreshStoredRuns(workspace: Workspace, parts: readonly string[]): bool
   const edited = parts.filter((part) =>
     editsIn(workspace, part).some((path) => !path.endsWith('.test.ts')),
   )
-  const bugs = readGallery().mistakes.filter(({ part }) => edited.includes(part))
+  const bugs = readGallery().bugs.filter(({ part }) => edited.includes(part))
   return bugs.length === 0 || runScript('mistake-runs', ...bugs.map(({ name }) => name))
 }
 

@@ -122,7 +122,7 @@ async function findShortestRuns(bugs: readonly GalleryBug[]): Promise<number> {
 }
 
 function listBugs(): number {
-  const { mistakes: bugs, problems } = readGallery()
+  const { bugs, problems } = readGallery()
   const width = Math.max(...bugs.map(({ name }) => name.length))
   let group = ''
   for (const bug of bugs) {
@@ -140,7 +140,7 @@ function reportProblems(problems: readonly string[]): number {
   return problems.length > 0 ? EXIT_USAGE : 0
 }
 
-function printBug({ title, breaks, seen, story: description, diff }: GalleryBug): void {
+function printBug({ title, breaks, seen, description, diff }: GalleryBug): void {
   printLine(`${colorize('bold', title)}\n\n${description}\n`)
   printRow('Violates  ', breaks)
   printRow('Seen      ', `${seen}\n`)
@@ -201,7 +201,7 @@ async function printShortestRun({ name }: GalleryBug, outDir: string): Promise<v
 }
 
 async function runAll(explorer: Explorer, options: RunOptions): Promise<number> {
-  const { mistakes: bugs, problems } = readGallery()
+  const { bugs, problems } = readGallery()
   const width = Math.max(...bugs.map(({ name }) => name.length))
   const rows: ResultRow[] = []
   if (!options.json)

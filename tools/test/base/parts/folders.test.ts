@@ -151,7 +151,7 @@ test('a gallery bug can patch a file in a subfolder', () => {
     'deep.diff': diff('part4/src/operation/gate.ts'),
     'far.diff': diff('part4/src/../../gate.ts'),
   })
-  const { mistakes: bugs, problems } = readGallery(gallery)
+  const { bugs, problems } = readGallery(gallery)
   expect(bugs.map(({ path }) => path)).toEqual(['part4/src/operation/gate.ts'])
   expect(problems).toHaveLength(1)
 })

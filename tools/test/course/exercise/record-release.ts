@@ -55,7 +55,7 @@ function recordFolders(root: string): ArchivedRelease {
     release.exercises[part] = listingOf(join(root, 'exercises', part))
   }
   const seeds = JSON.parse(readText(join(root, 'tools/src/course/puzzle/seeds.json')))
-  for (const bug of readGallery(join(root, 'tools/gallery')).mistakes) {
+  for (const bug of readGallery(join(root, 'tools/gallery')).bugs) {
     if (!seeds[bug.name]) continue
     const { file, text } = solutionForBug(bug, readText(join(root, bug.path)))
     release.puzzles[seeds[bug.name].number] = { [file]: indexOf(text) }

@@ -125,7 +125,7 @@ test.each(['part2', 'part5'])(
 )
 
 describe.each(PARTS)('no bug of %s is repaired', (part) => {
-  const bugs = readGallery().mistakes.filter((bug) => bug.part === part)
+  const bugs = readGallery().bugs.filter((bug) => bug.part === part)
 
   test(
     'in the last release’s exercise, or in today’s submission',
@@ -164,7 +164,7 @@ describe.each(PARTS)('no bug of %s is repaired', (part) => {
 
   test('in its oldest puzzle', exhaustiveUnless(part === 'part2'), () => {
     const released = readReleasedPart(ROOT, part).files
-    for (const puzzle of readPuzzles().filter(({ mistake }) => mistake.part === part)) {
+    for (const puzzle of readPuzzles().filter(({ bug }) => mistake.part === part)) {
       const given = puzzleFiles(puzzle, released, join(ROOT, 'puzzles/1', part))
       const today = { given, solved: given }
       const originals = [today, ...releasedOriginals(part, puzzle.number)]
@@ -172,7 +172,7 @@ describe.each(PARTS)('no bug of %s is repaired', (part) => {
       const own = new Map(
         [...(originals.at(-1)?.given ?? [])].filter(([file]) => !/readme/i.test(file)),
       )
-      expect(codeOf(upgradeFiles(own, target).files), puzzle.mistake.name).toEqual(
+      expect(codeOf(upgradeFiles(own, target).files), puzzle.bug.name).toEqual(
         codeOf(given),
       )
     }

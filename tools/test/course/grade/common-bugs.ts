@@ -200,7 +200,7 @@ const HANDWRITTEN_BUGS = [
   ),
 ]
 
-const { mistakes: bugs } = readGallery()
+const { bugs } = readGallery()
 
 export const COMMON_BUGS: readonly CommonBug[] = [
   ...HANDWRITTEN_BUGS,

@@ -72,7 +72,7 @@ describe.concurrent.each(parts)('the exercise for %s', (part) => {
 /** EXERCISE_ALL=1 tries the whole gallery, which takes minutes. */
 const SAMPLE_BUGS = ['hurries-who-forgot', 'waits-too-late']
 
-const bugs = readGallery().mistakes.filter(
+const bugs = readGallery().bugs.filter(
   ({ name }) => process.env.EXERCISE_ALL || SAMPLE_BUGS.includes(name),
 )
 

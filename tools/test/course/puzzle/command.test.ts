@@ -13,13 +13,13 @@ let scratch: ScratchRepo
 let folder: string
 beforeAll(() => {
   scratch = new ScratchRepo(ROOT)
-  folder = join(scratch.folder, 'puzzles', String(first.number), first.mistake.part)
+  folder = join(scratch.folder, 'puzzles', String(first.number), first.bug.part)
 })
 afterAll(() => scratch.remove())
 
 const [first, secondPuzzle] = readPuzzles() as [Puzzle, Puzzle]
 type Puzzle = ReturnType<typeof readPuzzles>[number]
-const solution = solutionForBug(first.mistake)
+const solution = solutionForBug(first.bug)
 
 async function runPuzzle(args: string) {
   const { output, exitCode } = await scratch.run(
@@ -31,9 +31,9 @@ async function runPuzzle(args: string) {
 test('solving a puzzle moves on to a different one', SLOW, async () => {
   const opened = await runPuzzle('')
   expect(opened.exitCode).toBe(0)
-  expect(opened.output).toContain(`Puzzle ${first.number}: ${first.mistake.part}, easy`)
+  expect(opened.output).toContain(`Puzzle ${first.number}: ${first.bug.part}, easy`)
   expect(opened.output).toContain(
-    `code      puzzles/${first.number}/${first.mistake.part}/src`,
+    `code      puzzles/${first.number}/${first.bug.part}/src`,
   )
   const wrongGuess = await runPuzzle(`--solve ${solution.file}:1`)
   expect(wrongGuess).toMatchObject({ exitCode: 1 })
@@ -49,16 +49,16 @@ test('solving a puzzle moves on to a different one', SLOW, async () => {
   )
   expect(rightGuess.exitCode).toBe(0)
   expect(rightGuess.output).toMatch(/^Right: .* with 2 tries and 2 hints\./)
-  expect(rightGuess.output).toContain(first.mistake.title)
-  expect(rightGuess.output).toContain(first.mistake.diff.trimEnd().split('\n').at(-1))
+  expect(rightGuess.output).toContain(first.bug.title)
+  expect(rightGuess.output).toContain(first.bug.diff.trimEnd().split('\n').at(-1))
   // Reopening a solved puzzle leaves it solved.
   await runPuzzle(`--puzzle ${first.number} --json`)
-  const rows = (await runPuzzle(`--list --part ${first.mistake.part} --json`)).json()
+  const rows = (await runPuzzle(`--list --part ${first.bug.part} --json`)).json()
   expect(rows).toContainEqual(
     expect.objectContaining({ puzzle: first.number, state: 'solved' }),
   )
   const parts = new Set(rows.map(({ part }: { part: string }) => part))
-  expect([...parts]).toEqual([first.mistake.part])
+  expect([...parts]).toEqual([first.bug.part])
   const next = await runPuzzle('--next --json')
   expect(next.json()).toMatchObject({ state: 'open', tries: 0, hints: [] })
   expect(next.json().puzzle).not.toBe(first.number)
@@ -68,7 +68,7 @@ test('no file or page gives away the bug’s name', SLOW, async () => {
   const { output, json } = await runPuzzle(`--puzzle ${first.number} --json`)
   const { log } = json()
   const page = `${log.slice(0, -'.log'.length)}.html`
-  const { name, title } = first.mistake
+  const { name, title } = first.bug
   for (const text of [
     output,
     readFileSync(join(scratch.folder, log), 'utf8'),
@@ -95,7 +95,7 @@ test('the part’s tests and the explorer run in a puzzle’s directory', {
 }, async () => {
   const { output } = await runPuzzle(`--puzzle ${first.number} --json`)
   const { folder: name } = JSON.parse(output)
-  expect(name).toBe(`puzzles/${first.number}/${first.mistake.part}`)
+  expect(name).toBe(`puzzles/${first.number}/${first.bug.part}`)
   const listed = await scratch.run(`./dotest.sh ${name} nosuch`)
   expect(listed.output).toContain('half of an even cluster is not a majority')
   const laterPuzzle = JSON.parse((await runPuzzle('--next --part part6 --json')).output)
@@ -117,7 +117,7 @@ test('a fixed copy passes the run', SLOW, async () => {
   expect(unfixed.exitCode).toBe(1)
   const file = join(folder, solution.file)
   const buggy = readFileSync(file, 'utf8')
-  writeFileSync(file, readFileSync(join(scratch.folder, first.mistake.path), 'utf8'))
+  writeFileSync(file, readFileSync(join(scratch.folder, first.bug.path), 'utf8'))
   expect(await runPuzzle('--again')).toMatchObject({ exitCode: 0 })
   writeFileSync(file, `${buggy}}`)
   const broken = await runPuzzle('--again')

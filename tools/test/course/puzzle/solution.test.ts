@@ -97,7 +97,7 @@ test('line numbers in an edited copy map back to the original', () => {
 })
 
 test('every bug is a puzzle with a unique number', () => {
-  const names = readGallery().mistakes.map(({ name }) => name)
+  const names = readGallery().bugs.map(({ name }) => name)
   const rows = readPuzzleSeeds()
   const advice = 'run npm run puzzle-seeds to fix this'
   expect(Object.keys(rows).toSorted(), advice).toEqual(names.toSorted())
@@ -120,7 +120,7 @@ test('puzzles are sorted by difficulty, with enough at each level', () => {
 })
 
 test.each(readPuzzles())('puzzle $number has an answer and three hints', (puzzle) => {
-  const { mistake: bug } = puzzle
+  const { bug } = puzzle
   const solution = solutionForBug(bug)
   expect(solution.lines.length).toBeGreaterThan(0)
   expect(solution.functions.length).toBeGreaterThan(0)
@@ -158,6 +158,6 @@ test('issue references become URLs', () => {
     'https://github.com/eliben/raft/issues/26',
   ])
   expect(bugReferenceUrls('a common first draft')).toEqual([])
-  const issues = readGallery().mistakes.filter(({ seen }) => /issue \d/.test(seen))
+  const issues = readGallery().bugs.filter(({ seen }) => /issue \d/.test(seen))
   for (const { seen } of issues) expect(bugReferenceUrls(seen), seen).not.toEqual([])
 })

@@ -357,7 +357,7 @@ test('the message and the diagram show the request and both results', () => {
   const { bars, steps, stuck } = buildHistoryPicture('', checked)
   expect(steps.map(({ after }) => after)).toEqual(['"5"', '"6"'])
   expect(stuck.map((i) => bars[i])).toMatchObject([
-    { asks: 'increment by=1', told: 'changed previous="1"' },
+    { request: 'increment by=1', response: 'changed previous="1"' },
   ])
 })
 

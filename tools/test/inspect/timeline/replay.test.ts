@@ -105,7 +105,7 @@ test('a unit test in an exercise', async () => {
 
 test('a puzzle, before and after an edit, while another puzzle is open', async () => {
   const [first, second] = readPuzzles()
-  const { part = '', path = '' } = first?.mistake ?? {}
+  const { part = '', path = '' } = first?.bug ?? {}
   const opened = await pagesFrom(`npm run puzzle -- --puzzle ${first?.number} --seed 50`)
   const fixed = readFileSync(join(ROOT, path), 'utf8')
   scratch.write(`puzzles/${first?.number}/${part}/src/raft.ts`, [fixed])

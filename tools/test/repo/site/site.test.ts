@@ -205,7 +205,7 @@ test('every link and resource stays under the base path', () => {
 
 test('the gallery lists every bug, with its invariant and its run', () => {
   const rows = readHtml('gallery').split('<details').slice(1)
-  for (const { name } of readGallery().mistakes) {
+  for (const { name } of readGallery().bugs) {
     const row = rows.find((row) => row.includes(`id="${name}"`))
     expect(row, name).toMatch(/<small>\w.*Seen:.*@@/s)
     expect(row?.includes(`mistake=${name}&`), name).toBe(!(name in cases))

@@ -138,7 +138,7 @@ test('gallery run --all reports every bug, and fails if it misses one', async ()
     '1',
   ]
   const { exitCode, stdout } = await run('gallery', 'run', '--all', ...searchArgs)
-  const { mistakes: bugs } = readGallery()
+  const { bugs } = readGallery()
   expect(exitCode).toBe(1)
   for (const { name } of bugs) expect(stdout).toContain(`\n${name} `)
   expect(stdout).toMatch(/^heartbeats-once +1 {2}Availability$/m)

@@ -27,7 +27,7 @@ afterAll(() => explorer.close())
 
 // Seeds are independent, so the search can start at the one that last exposed the bug.
 // If one of these tests gets slow, update that seed with `npm run puzzle-seeds -- NAME`.
-for (const bug of readGallery().mistakes)
+for (const bug of readGallery().bugs)
   test(`the explorer finds ${bug.name}`, {
     ...SLOW,
     ...exhaustiveUnless(!RARE_BUGS.includes(bug.name)),

@@ -10,7 +10,7 @@ import {
 import { makePipe } from '../../support/pipe.ts'
 import { findFailingSeed } from '../explore/helpers.ts'
 
-const { mistakes: gallery, problems } = readGallery()
+const { bugs: gallery, problems } = readGallery()
 
 test('the gallery has bugs in every group', () => {
   const groups = new Set(gallery.map(({ group }) => group))
@@ -50,7 +50,7 @@ test('invalid gallery files are reported, and the valid ones still load', () => 
     write('title.diff', (head + diff).replace('title: a\n', ''))
     mkdirSync(join(directory, 'folder.diff'))
     makePipe(join(directory, 'pipe.diff'))
-    const { mistakes: bugs, problems } = readGallery(directory)
+    const { bugs, problems } = readGallery(directory)
     expect(bugs.map(({ name }) => name)).toEqual(['good'])
     const noDiff = 'must contain a diff of exactly one file, such as part1/src/raft.ts'
     expect(problems.toSorted()).toEqual([

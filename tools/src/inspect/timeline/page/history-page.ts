@@ -44,7 +44,8 @@ export class HistoryPage {
     this.layout = layOutHistory(
       { ...picture, deadEnds: this.deadEnds },
       availableWidth,
-      ({ asks, told }) => textWidth(asks, 400) + textWidth(` → ${told}`, 650) + 24,
+      ({ request, response }) =>
+        textWidth(request, 400) + textWidth(` → ${response}`, 650) + 24,
       (state) => textWidth(state, 400) + 18,
     )
     this.stepByBar = new Map(picture.steps.map(({ bar }, step) => [bar, step]))
@@ -122,8 +123,8 @@ export class HistoryPage {
       h(
         'span',
         { class: 'words' },
-        bar.asks,
-        h('b', {}, bar.outcome === 'not done' ? '' : ` → ${bar.told}`),
+        bar.request,
+        h('b', {}, bar.outcome === 'not done' ? '' : ` → ${bar.response}`),
       ),
     )
     button.style.left = `${left}px`
@@ -223,13 +224,13 @@ export class HistoryPage {
 
   private stepRow(bar: number): HTMLElement {
     const step = this.picture.steps[this.stepByBar.get(bar) ?? -1]
-    const { asks = '', told = '', lane = 0 } = this.picture.bars[bar] ?? {}
+    const { request = '', response = '', lane = 0 } = this.picture.bars[bar] ?? {}
     const row = h(
       'button',
       { type: 'button', class: step ? 'order-row' : 'order-row stuck' },
       h('span', { class: 'place' }, step ? `${step.number}` : '✗'),
       h('span', { class: 'who' }, `${this.picture.lanes[lane]}`),
-      h('span', { class: 'what' }, asks, h('b', {}, ` → ${told}`)),
+      h('span', { class: 'what' }, request, h('b', {}, ` → ${response}`)),
       h('span', { class: 'after' }, step ? step.after : ''),
     )
     const revealBar = () => {
@@ -306,9 +307,9 @@ function renderTransition(
     'div',
     { class: after === null ? 'transition stuck' : 'transition' },
     h('div', {}, h('small', {}, 'before'), h('code', {}, before)),
-    h('span', { class: 'arrow' }, bar.asks),
+    h('span', { class: 'arrow' }, bar.request),
     after === null
-      ? h('div', {}, h('small', {}, 'response'), h('code', {}, `✗ ${bar.told}`))
+      ? h('div', {}, h('small', {}, 'response'), h('code', {}, `✗ ${bar.response}`))
       : h('div', {}, h('small', {}, 'after'), h('code', {}, after)),
   )
 }

@@ -57,7 +57,7 @@ async function checkFirstScreen(page: Page): Promise<void> {
   expect.soft(overflow, name).toBeLessThanOrEqual(4)
 }
 
-for (const { name } of readGallery().mistakes) {
+for (const { name } of readGallery().bugs) {
   test(
     `the page of ${name} shows its evidence`,
     exhaustiveUnless(SAMPLE.includes(name)),

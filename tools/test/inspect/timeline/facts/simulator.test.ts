@@ -51,7 +51,7 @@ function citedLine(citation: Citation): object | null {
   return fields ? { ...fields, ...(server !== undefined && { server }) } : null
 }
 
-for (const { name } of readGallery().mistakes) {
+for (const { name } of readGallery().bugs) {
   test(`the facts of ${name}`, exhaustiveUnless(name in SAMPLE), async () => {
     const { part, found } = await findBug(name)
     const oracle = new Oracle(false)
