@@ -164,7 +164,7 @@ describe.each(PARTS)('no bug of %s is repaired', (part) => {
 
   test('in its oldest puzzle', exhaustiveUnless(part === 'part2'), () => {
     const released = readReleasedPart(ROOT, part).files
-    for (const puzzle of readPuzzles().filter(({ bug }) => mistake.part === part)) {
+    for (const puzzle of readPuzzles().filter(({ bug }) => bug.part === part)) {
       const given = puzzleFiles(puzzle, released, join(ROOT, 'puzzles/1', part))
       const today = { given, solved: given }
       const originals = [today, ...releasedOriginals(part, puzzle.number)]
