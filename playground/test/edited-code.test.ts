@@ -268,7 +268,7 @@ test('a change that is too long or no longer applies is rejected', {
 for (const [number, skeleton] of Object.entries(SKELETONS)) {
   const part = Number(number)
   // A part with a service has many more files to compile.
-  const tags = loadedPart(part).lab.clients ? ['slow'] : []
+  const tags = loadedPart(part).adapter.clients ? ['slow'] : []
   test(`the exercise skeleton for part ${part} loads`, { tags }, async () => {
     expect(skeleton).toContain("throw new Error('not yet: ")
     const sources = {

@@ -20,12 +20,12 @@ const SETTLE_MS = 6_000
 /** @param invariant the one that the run must violate, if it matters. */
 export async function findRun(
   bug: GalleryBug,
-  lab: Part['lab'],
+  adapter: Part['adapter'],
   invariant: string | undefined,
   timeoutMs: number,
 ): Promise<{ readonly invariant: string; readonly link: string } | null> {
   if (NONDETERMINISTIC_BUGS.includes(bug.name)) return null
-  const part = withAdapter(Number(bug.part.slice('part'.length)), lab)
+  const part = withAdapter(Number(bug.part.slice('part'.length)), adapter)
   const deadline = performance.now() + timeoutMs
   for (let seed = 1; performance.now() < deadline; seed += 1) {
     const generated = await generateRun(bug, part, seed)
@@ -40,11 +40,11 @@ export async function findRun(
 /** @throws if "Run until it breaks" doesn't stop at the violation. */
 export async function invariantViolatedBy(
   link: string,
-  lab: Part['lab'],
+  adapter: Part['adapter'],
 ): Promise<string | null> {
   const target = fromHash(link)
   if (!target || !('recording' in target)) return null
-  const part = withAdapter(target.recording.part, lab)
+  const part = withAdapter(target.recording.part, adapter)
   const invariant = await findViolation(part, target.recording)
   if (invariant === null) return null
   const playback = new Playback(target.recording, part)
@@ -54,8 +54,8 @@ export async function invariantViolatedBy(
   throw new Error(`it fails at ${violatedAt} ms, but playback stops at ${playback.time}`)
 }
 
-function withAdapter(partNumber: number, lab: Part['lab']): Part {
-  return { ...loadedPart(partNumber), lab, variantLabel: 'with the bug' }
+function withAdapter(partNumber: number, adapter: Part['adapter']): Part {
+  return { ...loadedPart(partNumber), adapter, variantLabel: 'with the bug' }
 }
 
 /**
@@ -120,7 +120,7 @@ function randomAction(
   const server = random() < 0.5 && leader !== null ? leader : pick(ids)
   const other = pick(ids.filter((id) => id !== server))
   const { isCrashed, isPaused, isConnected } = simulation.condition(server)
-  const operations = part.lab.clients?.asks
+  const operations = part.adapter.clients?.asks
   const generators: (() => UntimedAction | null)[] = [
     () => ({ do: 'timeout', server }),
     () => ({ do: isConnected ? 'disconnect' : 'reconnect', server }),
@@ -141,7 +141,7 @@ function randomAction(
     command: String.fromCharCode(97 + (i % 26)),
   })
   if (part.hasLog) generators.push(submit, submit, submit)
-  if (part.lab.storage) {
+  if (part.adapter.storage) {
     generators.push(() => ({ do: isCrashed ? 'restart' : 'crash', server }))
     generators.push(() => {
       const crashedId = ids.find((id) => simulation.condition(id).isCrashed)
@@ -150,14 +150,14 @@ function randomAction(
         : { do: 'restart', server: crashedId }
     })
   }
-  if (part.lab.takeSnapshot) {
+  if (part.adapter.takeSnapshot) {
     const snapshot = (): UntimedAction => ({
       do: 'snapshot',
       server: pick([server, other]),
     })
     generators.push(snapshot, snapshot)
   }
-  if (part.lab.members) {
+  if (part.adapter.members) {
     generators.push(() => ({ do: 'add' }))
     generators.push(() => ({ do: 'remove', server }))
     generators.push(() => ({ do: 'lead', server }))

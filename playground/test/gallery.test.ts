@@ -56,10 +56,10 @@ test('every bug has either a playground run or an explorer case', () => {
 async function expectStoredRunsToFail(name: string): Promise<void> {
   const bug = findBug(name)
   // One esbuild bundle is far cheaper than the page's copy of every file in the part.
-  const lab = await loadPart(await compileWithBug(findGalleryBug(name)))
-  const buggy = { ...loadedPart(bug.part), lab, variantLabel: 'with the bug' }
+  const adapter = await loadPart(await compileWithBug(findGalleryBug(name)))
+  const buggy = { ...loadedPart(bug.part), adapter, variantLabel: 'with the bug' }
   if (bug.run)
-    expect(await invariantViolatedBy(bug.run, lab)).toBe(
+    expect(await invariantViolatedBy(bug.run, adapter)).toBe(
       runs[name as keyof typeof runs].invariant,
     )
   if (EXPLORER_CASES[name]) await replayInExplorer(buggy, EXPLORER_CASES[name])
@@ -73,8 +73,8 @@ async function replayInExplorer(buggy: Part, { schedule, violation }: FailingCas
   // One bug reads the wall clock, so freeze it.
   vi.useFakeTimers({ toFake: ['Date'] })
   onTestFinished(() => void vi.useRealTimers())
-  const violationIn = async ({ lab }: Part) =>
-    (await runSchedule(lab, schedule)).violation
+  const violationIn = async ({ adapter }: Part) =>
+    (await runSchedule(adapter, schedule)).violation
   expect(await violationIn(buggy)).toEqual(violation)
   expect(await violationIn(loadedPart(buggy.number))).toBeNull()
 }
@@ -113,7 +113,7 @@ test.each(['figure-8', 'rename-not-synced', 'learners-counted'])(
       { file: findGalleryBug(name).path, text: applyBug(findGalleryBug(name)) },
     ])
     if (EXPLORER_CASES[name]) await replayInExplorer(buggy, EXPLORER_CASES[name])
-    else expect(await invariantViolatedBy(bug.run ?? '', buggy.lab)).not.toBeNull()
+    else expect(await invariantViolatedBy(bug.run ?? '', buggy.adapter)).not.toBeNull()
   },
 )
 
@@ -136,18 +136,21 @@ test.for(Object.entries(HARMS))(
 
 test('a run that violates the invariant without the harm is out of date', async () => {
   const bug = findBug('truncate-always')
-  const lab = await loadPart(await compileWithBug(findGalleryBug(bug.name)))
+  const adapter = await loadPart(await compileWithBug(findGalleryBug(bug.name)))
   // The follower deletes its entry, and stores the same one again.
   const run = `part=2&servers=3&seed=57&mistake=${bug.name}&do=270,pause,0;490,timeout,1;710,submit,1,c;980,resume,0`
   const unnamed = run.replace(`&mistake=${bug.name}`, '')
-  expect(await invariantViolatedBy(unnamed, lab)).toBe('State Machine Safety')
-  expect(await invariantViolatedBy(run, lab)).toBeNull()
+  expect(await invariantViolatedBy(unnamed, adapter)).toBe('State Machine Safety')
+  expect(await invariantViolatedBy(run, adapter)).toBeNull()
 })
 
 async function playToViolation(name: string): Promise<Playback> {
   const bug = findBug(name)
-  const lab = await loadPart(await compileWithBug(findGalleryBug(name)))
-  const playback = new Playback(failingRecording(bug), { ...loadedPart(bug.part), lab })
+  const adapter = await loadPart(await compileWithBug(findGalleryBug(name)))
+  const playback = new Playback(failingRecording(bug), {
+    ...loadedPart(bug.part),
+    adapter,
+  })
   await playback.runToViolation()
   return playback
 }

@@ -52,7 +52,7 @@ const SAMPLE_PUZZLES = ['half-is-enough', 'leader-times-out'].map(
 test.each(SAMPLE_PUZZLES)(
   'puzzle $number violates an invariant, and has a solution and hints',
   async ({ number, part, load }) => {
-    const { part: lab, puzzle } = await load()
+    const { part: adapter, puzzle } = await load()
     const { file, lines, hints, text, explanation } = puzzle
     const sources = await loadSources(part)
     expect(sources[`part${part}/${file}`]).not.toBe(text)
@@ -64,7 +64,7 @@ test.each(SAMPLE_PUZZLES)(
     if (!target || !('recording' in target)) throw new Error('no run')
     const { recording } = target
     const playback = new Playback(recording)
-    await playback.loadAlone(recording, { ...loadedPart(part), lab })
+    await playback.loadAlone(recording, { ...loadedPart(part), adapter })
     await playback.runToViolation()
     expect(playback.modifiedRun).toBeNull()
     expect(playback.subject.violation).not.toBeNull()

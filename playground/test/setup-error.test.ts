@@ -11,7 +11,7 @@ test('an invariant that throws stops the run, and no server is blamed', async ()
   const rules = [{ name: 'Mine', text: '', section: '', ofLogs: false, watch }]
   const { violation } = new PlaygroundSimulation(
     { part: 3, servers: 3, seed: 1 },
-    { ...part, lab: { ...part.lab, rules } },
+    { ...part, adapter: { ...part.adapter, rules } },
   )
   expect(violation && describeViolation(violation, 0)).toMatch(
     /^Stopped at .* “Mine” has a bug: watch\(\) threw Error: oops/,

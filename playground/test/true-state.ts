@@ -25,10 +25,11 @@ export class TrueState {
   private readonly cuts = new Set<string>()
 
   constructor(part: Part, servers: number, seed: number) {
-    const build: Part['lab']['build'] = (dependencies) => {
-      const server = part.lab.build(dependencies)
-      for (const name of Object.values(part.lab.rpcs)) {
-        const owner = name in server ? server : (part.lab.consensus?.(server) ?? server)
+    const build: Part['adapter']['build'] = (dependencies) => {
+      const server = part.adapter.build(dependencies)
+      for (const name of Object.values(part.adapter.rpcs)) {
+        const owner =
+          name in server ? server : (part.adapter.consensus?.(server) ?? server)
         const handle = Reflect.get(owner, name).bind(owner)
         Reflect.set(server, name, (...args: unknown[]) =>
           this.isDeaf ? null : handle(...args),
@@ -37,7 +38,10 @@ export class TrueState {
       return server
     }
     const setup = { part: part.number, servers, seed }
-    this.run = new PlaygroundSimulation(setup, { ...part, lab: { ...part.lab, build } })
+    this.run = new PlaygroundSimulation(setup, {
+      ...part,
+      adapter: { ...part.adapter, build },
+    })
   }
 
   /** Each committed configuration, oldest first. */
@@ -137,10 +141,12 @@ export class TrueState {
         return { do: 'mend', server, other } as const
       }),
     ]
-    if (part.lab.storage) moves.push({ do: 'crash', server }, { do: 'crash', server })
-    if (part.lab.clients) moves.push({ do: 'ask', what: 'put', key: 'x', value: '1' })
-    if (part.lab.takeSnapshot) moves.push({ do: 'snapshot', server })
-    if (part.lab.members) {
+    if (part.adapter.storage)
+      moves.push({ do: 'crash', server }, { do: 'crash', server })
+    if (part.adapter.clients)
+      moves.push({ do: 'ask', what: 'put', key: 'x', value: '1' })
+    if (part.adapter.takeSnapshot) moves.push({ do: 'snapshot', server })
+    if (part.adapter.members) {
       const remove = { do: 'remove', server } as const
       moves.push(remove, remove, remove, remove, { do: 'lead', server })
       if (ids.length < MAX_SERVERS) moves.push({ do: 'add' }, { do: 'add' })

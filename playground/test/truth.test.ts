@@ -23,7 +23,7 @@ for (const part of PARTS) {
   const seeds = fc.noShrink(fc.noBias(fc.nat()))
   const isTrue = fc.asyncProperty(seeds, (seed) => checkCase(part, seed))
   test(name, { tags: 'slow' }, () =>
-    fc.assert(isTrue, seeded(part.lab.members ? 25 : 2)),
+    fc.assert(isTrue, seeded(part.adapter.members ? 25 : 2)),
   )
 }
 

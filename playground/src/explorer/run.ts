@@ -20,8 +20,8 @@ interface Case {
 
 export async function runCase(bug: GalleryBug): Promise<CaseOutcomes> {
   const { schedule } = (cases as unknown as Record<string, Case>)[bug.name] as Case
-  const violationIn = async ({ lab }: Part) => {
-    const { violation } = await runSchedule(lab, schedule)
+  const violationIn = async ({ adapter }: Part) => {
+    const { violation } = await runSchedule(adapter, schedule)
     return violation?.message ?? null
   }
   const buggyViolation = await violationIn(await withMistake(bug))

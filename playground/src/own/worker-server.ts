@@ -83,7 +83,7 @@ export class WorkerServer {
     this.run = new PlaygroundSimulation(setup, {
       number: setup.part,
       sources: [],
-      lab: this.adapter,
+      adapter: this.adapter,
       variantLabel: null,
       hasLog: this.adapter.submit !== undefined,
     })

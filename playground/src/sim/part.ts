@@ -10,7 +10,7 @@ export interface Part {
   readonly number: number
   /** The source files that explanations quote. */
   readonly sources: readonly PartSourceFile[]
-  readonly lab: SimulatorPart
+  readonly adapter: SimulatorPart
   readonly hasLog: boolean
   /** How it differs from the original, as a label such as `with the bug`. */
   readonly variantLabel: string | null
@@ -51,7 +51,7 @@ export function loadedPart(number: number): Part {
 
 /** Loads a part with a gallery bug applied. */
 export async function withMistake(bug: GalleryBug): Promise<Part> {
-  const { part: lab, changed } = await bug.load()
+  const { part: adapter, changed } = await bug.load()
   const original = await fetchPart(bug.part)
   const sources = original.sources.map((source) =>
     source.file === changed.file ? changed : source,
@@ -59,7 +59,7 @@ export async function withMistake(bug: GalleryBug): Promise<Part> {
   const isNew = !sources.includes(changed)
   return {
     ...original,
-    lab,
+    adapter,
     sources: isNew ? [...sources, changed] : sources,
     variantLabel: 'with the bug',
   }
@@ -73,7 +73,7 @@ async function importPart(number: number): Promise<Part> {
   const importAdapter = adapterLoaders[
     `../../../part${number}/test/lab.ts`
   ] as () => Promise<AdapterModule>
-  const { part: lab } = await importAdapter()
+  const { part: adapter } = await importAdapter()
   const partFiles = Object.entries(sourceLoaders).filter(([path]) =>
     path.includes(`/part${number}/`),
   )
@@ -83,8 +83,8 @@ async function importPart(number: number): Promise<Part> {
   return {
     number,
     sources: await Promise.all(sources),
-    lab,
-    hasLog: lab.submit !== undefined,
+    adapter,
+    hasLog: adapter.submit !== undefined,
     variantLabel: null,
   }
 }

@@ -26,7 +26,7 @@ export class FaultButtons {
   render(simulation: Run, cluster = ''): void {
     const { leader: server, part } = simulation
     // Without a disk, a restart violates an invariant.
-    const fault = part.lab.storage ? 'crash' : 'disconnect'
+    const fault = part.adapter.storage ? 'crash' : 'disconnect'
     const isPossible =
       server !== null && (fault === 'crash' || simulation.condition(server).isConnected)
     this.leaderFault = isPossible ? { do: fault, server } : null

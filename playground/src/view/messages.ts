@@ -173,7 +173,7 @@ export function cutMark(): SVGElement {
 }
 
 /** The symbols that a part's cluster can show. */
-export function legendItems({ hasLog, lab }: Part): HTMLElement[] {
+export function legendItems({ hasLog, adapter }: Part): HTMLElement[] {
   const item = (label: string, ...shapes: SVGElement[]) => {
     const attributes = { viewBox: '0 0 26 26', 'aria-hidden': 'true' }
     const centered = svg('g', { transform: 'translate(13 13)' }, ...shapes)
@@ -185,7 +185,7 @@ export function legendItems({ hasLog, lab }: Part): HTMLElement[] {
   const ring = { r: 10, class: 'timer', pathLength: 100, 'stroke-dasharray': '70 100' }
   return [
     item('election timer', svg('circle', ring)),
-    ...(lab.rpcs.PreVote ? [message('pre-vote', PRE_VOTE_REQUEST)] : []),
+    ...(adapter.rpcs.PreVote ? [message('pre-vote', PRE_VOTE_REQUEST)] : []),
     message('vote request', VOTE_REQUEST),
     message('vote', VOTE),
     message('denied', DENIAL),
@@ -193,8 +193,8 @@ export function legendItems({ hasLog, lab }: Part): HTMLElement[] {
     ...(hasLog ? [message('entries', ENTRIES)] : []),
     message('reply', SUCCESS),
     message('rejection', REJECTION),
-    ...(lab.rpcs.InstallSnapshot ? [message('snapshot', SNAPSHOT)] : []),
-    ...(lab.clients ? [message('client or other RPC', OTHER)] : []),
+    ...(adapter.rpcs.InstallSnapshot ? [message('snapshot', SNAPSHOT)] : []),
+    ...(adapter.clients ? [message('client or other RPC', OTHER)] : []),
     message('lost', LOST),
     item('cut link', svg('g', { class: 'cut' }, cutMark())),
     h('li', { class: 'note' }, 'Click a server, message or link.'),

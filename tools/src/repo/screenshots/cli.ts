@@ -158,7 +158,7 @@ async function killLeader(page: Page): Promise<void> {
 async function put(page: Page, color: string): Promise<void> {
   await page.getByLabel('Value').fill(color)
   await page.getByRole('button', { name: 'Send' }).click()
-  await page.locator('.answers .outcome-done', { hasText: 'done' }).first().waitFor()
+  await page.locator('.responses .outcome-done', { hasText: 'done' }).first().waitFor()
   await page.waitForTimeout(LIVE_SETTLE_MS)
 }
 

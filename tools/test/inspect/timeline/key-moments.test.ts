@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
+import { keyMoments, rowAtTime } from '../../../src/inspect/timeline/page/key-moments.ts'
 import { rowText } from '../../../src/inspect/timeline/page/labels.ts'
-import { rowAtTime, storyOf } from '../../../src/inspect/timeline/page/story.ts'
 import { beginFault } from '../../../src/sim/simulator/faults/index.ts'
 import { currentLeader, realLog } from '../logs/real-logs.ts'
 import { eventfulPage } from './eventful-page.ts'
@@ -31,12 +31,12 @@ const rpc = (
 })
 
 async function tell(log: string): Promise<string[]> {
-  return storyOf((await pageOf(log)).timeline).map(({ text }) => text)
+  return keyMoments((await pageOf(log)).timeline).map(({ text }) => text)
 }
 
 test('a summary has the faults, leaders, lost entries and recoveries in order', async () => {
   const { timeline } = await eventfulPage()
-  const moments = storyOf(timeline)
+  const moments = keyMoments(timeline)
   expect(moments.map(({ text }) => text).join('\n')).toMatch(
     new RegExp(
       [
@@ -156,7 +156,7 @@ test('each of a test’s failures is listed at its own row', async () => {
   const failuresIn = async (lines: object[], error: object) => {
     const end = { event: 'test-end', status: 'fail', error }
     const { timeline } = await pageOf(logOf({ event: 'test-start' }, ...lines, end))
-    const texts = storyOf(timeline).map(({ row, text }) => `${row} ${text}`)
+    const texts = keyMoments(timeline).map(({ row, text }) => `${row} ${text}`)
     return [`opens at ${timeline.openingRow}`, ...texts]
   }
   expect(await failuresIn([step, step], { ...soft, others: [soft] })).toEqual([
@@ -211,7 +211,7 @@ test('failed pre-votes are listed within one term, and with their last time', as
     .flatMap(preVote)
     .toSpliced(2, 0, at(0, 'Follower', 1, 'role'))
   const { timeline } = await pageOf(logOf(START, ...terms))
-  expect(storyOf(timeline)).toMatchObject([
+  expect(keyMoments(timeline)).toMatchObject([
     {
       text: 'Server 0 asked for pre-votes 3 times, but stayed in term 1',
       row: 4,
@@ -233,7 +233,7 @@ test('a server is called partitioned only for the pre-votes before the heal', as
   const { timeline } = await pageOf(
     logOf(START, partition, ...preVotes, heal, ...preVotes),
   )
-  const texts = storyOf(timeline).map(({ text }) => text)
+  const texts = keyMoments(timeline).map(({ text }) => text)
   expect(texts.filter((text) => text.includes('pre-votes'))).toEqual([
     'Server 0, partitioned, asked for pre-votes 2 times, but stayed in term 0',
     'Server 0 asked for pre-votes 2 times, but stayed in term 0',
@@ -253,7 +253,7 @@ test('a group of operations spans them all, but none that the teardown cuts off'
   const { timeline } = await pageOf(
     logOf(START, ...operation('a'), ...operation('b'), ...cutOff),
   )
-  expect(storyOf(timeline)).toMatchObject([{ row: 2, lastRow: 4 }])
+  expect(keyMoments(timeline)).toMatchObject([{ row: 2, lastRow: 4 }])
 })
 
 test.each([
@@ -321,7 +321,7 @@ test('a restarted process no longer leads, and a step down is not its disk write
       { server: 1, event: 'role', role: 'Follower', term: 6 },
     ),
   )
-  expect(storyOf(timeline).map(({ row, text }) => `${row} ${text}`)).toEqual([
+  expect(keyMoments(timeline).map(({ row, text }) => `${row} ${text}`)).toEqual([
     '0 Server 2 was already leader of term 4',
     '1 Server 2 crashed',
     '2 Server 2 restarted',

@@ -1,7 +1,7 @@
 /** Runs whose columns are machines, which may run any server of any cluster. */
 import { expect, test } from 'vitest'
 import { electionAt } from '../../../src/inspect/timeline/page/facts/elections.ts'
-import { storyOf } from '../../../src/inspect/timeline/page/story.ts'
+import { keyMoments } from '../../../src/inspect/timeline/page/key-moments.ts'
 import { formatJson } from '../../../src/inspect/timeline/report.ts'
 import { logOf, pageOf, write } from './logs.ts'
 
@@ -40,7 +40,7 @@ test('votes and members go by server ID, whatever the machine', async () => {
   const lines = [first.starts(), second.starts(), third.starts(), second.votes(1, 5)]
   lines.push(...(GRANT as never[]), first.leads(1))
   const { timeline } = await pageOf(logOf(START, ...lines))
-  expect(storyOf(timeline).map(({ text }) => text)).toEqual([
+  expect(keyMoments(timeline).map(({ text }) => text)).toEqual([
     'Machine 2 started, but never saw itself become a member',
     'Machine 0 became leader of term 1',
   ])
@@ -62,7 +62,7 @@ test('a second cluster may reuse a term, and deposes nobody', async () => {
   })
   const { timeline } = await pageOf(logOf(START, ...lines))
   expect(timeline.deposedIn(timeline.laneOfServer(0))).toEqual([])
-  expect(storyOf(timeline)[1]?.text).toBe(
+  expect(keyMoments(timeline)[1]?.text).toBe(
     'Machine 1 became leader of term 1 in cluster b',
   )
 })

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { rowAtTime } from '../../../src/inspect/timeline/page/story.ts'
+import { rowAtTime } from '../../../src/inspect/timeline/page/key-moments.ts'
 import { seeded } from '../../../src/sim/harness/seeded.ts'
 import { logOf, pageOf } from './logs.ts'
 

@@ -120,7 +120,7 @@ async function sendOnce(
   if (value) await form.getByLabel('Value').fill(value)
   await form.getByLabel('Server to try first').selectOption(String(serverId))
   await form.getByRole('button', { name: 'Send' }).click()
-  const first = page.locator('.answers li').first()
+  const first = page.locator('.responses li').first()
   await expect.poll(() => first.textContent(), LONG_WAIT).not.toContain('pending')
   return (await first.textContent()) ?? ''
 }

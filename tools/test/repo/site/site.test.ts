@@ -803,18 +803,20 @@ pageTest('a client request shows its outcome', async () => {
   await press('Send')
   for (let i = 0; i < 4; i += 1) await press('Faster')
   await press('Play')
-  await page.locator('.answers .outcome.done').waitFor()
+  await page.locator('.responses .outcome.done').waitFor()
   await page.getByLabel('Operation', { exact: true }).selectOption('get')
   expect(await page.getByLabel('Value').isVisible()).toBe(false)
   await press('Send')
-  await page.locator('.answers', { hasText: 'found "blue; \\"1\\""' }).waitFor()
+  await page.locator('.responses', { hasText: 'found "blue; \\"1\\""' }).waitFor()
   await press('Pause')
-  const answers = await page.locator('.answers').textContent()
+  const answers = await page.locator('.responses').textContent()
   const shared = await openPlayground(page.url().split('#')[1] ?? '')
-  await shared.page.locator('.answers li:nth-child(2)').waitFor()
-  expect(await shared.page.locator('.answers').textContent()).toBe(answers)
+  await shared.page.locator('.responses li:nth-child(2)').waitFor()
+  expect(await shared.page.locator('.responses').textContent()).toBe(answers)
   await shared.page.keyboard.press('c')
-  await shared.page.locator('.answers .asked', { hasText: 'put x "1"' }).waitFor()
+  await shared.page
+    .locator('.responses .request-text', { hasText: 'put x "1"' })
+    .waitFor()
   expect(errors).toEqual([])
   await shared.page.close()
   await page.close()
@@ -865,9 +867,9 @@ for (const [name, { part, violation }] of Object.entries(cases)) {
   pageTest(`the explorer runs ${name} in the page`, options, async () => {
     const hash = `part=${part.slice('part'.length)}&mistake=${name}`
     const { page, errors, press } = await openPlayground(hash)
-    await page.locator('.mistake .steps').waitFor()
+    await page.locator('.variant-card .steps').waitFor()
     await press('Run until it breaks')
-    const outcomes = page.locator('.mistake .ends p')
+    const outcomes = page.locator('.variant-card .ends p')
     await outcomes.last().waitFor()
     expect(await outcomes.allTextContents()).toEqual([
       `With the bug: ${violation.message.split('\n')[0]}.`,
@@ -938,7 +940,7 @@ for (const colorScheme of ['light', 'dark'] as const)
       expect(await page.locator('.caption').textContent()).toMatch(
         /Your run \(4 servers, seed 7.* switched to another run/,
       )
-      const difference = page.locator('.mistake .difference')
+      const difference = page.locator('.variant-card .difference')
       expect(await difference.locator('.removed').textContent()).toContain(MAJORITY_EXPR)
       expect(await difference.locator('.added').textContent()).toContain('Math.ceil')
       expect(await page.locator('figcaption').allTextContents()).toEqual([
@@ -971,7 +973,7 @@ pageTest('an edit is model checked, and its shortest counterexample plays', asyn
   expect(page.url()).toContain(
     'servers=3&seed=1&story=150,0,election,0;155,1,election,0',
   )
-  expect(await seriousAccessibilityProblems(page, '.mistake')).toEqual([])
+  expect(await seriousAccessibilityProblems(page, '.variant-card')).toEqual([])
   // Correct code takes longer to check. Exiting cancels the search.
   await press('Edit code')
   await editCode(page, MAJORITY_EXPR, '1 + Math.floor(servers / 2)')
@@ -988,7 +990,7 @@ pageTest('“No violation” gives way to a counterexample, or has a warning', a
   await press('Edit …')
   await editCode(page, quote('part1', '[150, 300]'), '[3, 6]')
   await press('Run')
-  await page.locator('.mistake .problem', { hasText: 'DEFAULT_TIMING' }).waitFor()
+  await page.locator('.variant-card .problem', { hasText: 'DEFAULT_TIMING' }).waitFor()
   await press('Edit code')
   // Only the model checker uses the tests' heartbeat interval, so only it meets this bug.
   const quorum = 'this.timing.heartbeatInterval === 50 ? 1 : Math.floor(servers / 2) + 1'
@@ -1200,7 +1202,7 @@ onEachScreen('a puzzle can be solved', async (options) => {
   await page.keyboard.press('ArrowDown')
   await press(`Is it line ${line + 1}?`)
   expect(await status.textContent()).toMatch(/^Right: .* with 3 tries and 3 hints\.$/)
-  const solution = page.locator('.mistake')
+  const solution = page.locator('.variant-card')
   expect(await solution.textContent()).toContain('Half of an even cluster')
   expect(await solution.locator('.removed').textContent()).toContain('Math.ceil')
   expect(await solution.locator('.added').textContent()).toContain('Math.floor')
@@ -1240,12 +1242,12 @@ pageTest(
     await page.getByRole('button', { name: 'Give up' }).dblclick()
     await press(/^Hint/)
     await press('Give up')
-    expect(await page.locator('.mistake').isVisible()).toBe(false)
+    expect(await page.locator('.variant-card').isVisible()).toBe(false)
     await press('Give up')
     expect(await page.locator('.said').textContent()).toBe('Given up.')
     await page.reload()
     await page.locator('.listing .answer', { hasText: 'new NotDone(reason)' }).waitFor()
-    expect(await page.locator('.mistake').isVisible()).toBe(true)
+    expect(await page.locator('.variant-card').isVisible()).toBe(true)
     expect(errors).toEqual([])
     await page.close()
   },

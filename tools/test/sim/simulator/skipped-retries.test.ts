@@ -5,7 +5,7 @@ import {
   parseEventFields,
 } from '../../../src/inspect/timeline/page/explanation.ts'
 import { skippedRetriesAt } from '../../../src/inspect/timeline/page/facts/entries.ts'
-import { storyOf } from '../../../src/inspect/timeline/page/story.ts'
+import { keyMoments } from '../../../src/inspect/timeline/page/key-moments.ts'
 import type { ServerDependencies } from '../../../src/sim/simulator/part.ts'
 import { Simulation } from '../../../src/sim/simulator/simulation.ts'
 import { logOf, pageOf } from '../../inspect/timeline/logs.ts'
@@ -61,7 +61,9 @@ test.each([
   const { timeline } = await pageOf(
     logOf({ event: 'apply', server: 1, index: 4 }, ...skips),
   )
-  expect(storyOf(timeline).map(({ text }) => text)).toEqual([`Server 1 skipped ${text}`])
+  expect(keyMoments(timeline).map(({ text }) => text)).toEqual([
+    `Server 1 skipped ${text}`,
+  ])
   const ruleAt = (row: number) =>
     explainEvent(timeline, row, parseEventFields(''), null).rule?.text
   expect(ruleAt(0)).not.toContain('session')

@@ -13,6 +13,7 @@ import {
 } from './filter.ts'
 import { Fold } from './fold.ts'
 import { helpDialog, renderLegend } from './help.ts'
+import { keyMoments, rowAtTime } from './key-moments.ts'
 import { type KeyCommand, listenToKeys } from './keys.ts'
 import { formatCount } from './labels.ts'
 import { RowLayout, type RowSpacing } from './layout.ts'
@@ -21,7 +22,6 @@ import { findConflict } from './narrative/conflict.ts'
 import { Overview } from './overview.ts'
 import type { LineSource } from './raw-lines.ts'
 import { SidePanel } from './side-panel.ts'
-import { rowAtTime, storyOf } from './story.ts'
 import { EventTable } from './table.ts'
 import { floorIndex, type MarkKind, NONE, type Timeline } from './timeline.ts'
 import { Toolbar } from './toolbar.ts'
@@ -213,7 +213,7 @@ export class App {
     // Set before the table is drawn, so that it is not drawn twice.
     this.table.choose(this.selected, this.pinned)
     await this.refilter()
-    const isMoment = storyOf(this.timeline).some(({ row }) => row === selected)
+    const isMoment = keyMoments(this.timeline).some(({ row }) => row === selected)
     this.renderSide(selected === linked || isMoment)
     if (isOpening) this.makeRoom()
     if (view.top !== null) this.scrollToRow(view.top)

@@ -1,9 +1,9 @@
 import { ROLES } from '../../logs/shared/run.ts'
 import { h, listen } from './dom.ts'
+import { keyMoments } from './key-moments.ts'
 import { listenToSteps } from './keys.ts'
 import { abbreviate, durationText, formatCount, laneLabel, roleName } from './labels.ts'
 import { MOMENT_ICONS, type MomentKind } from './narrative/moments.ts'
-import { storyOf } from './story.ts'
 import { floorIndex, NONE, type Timeline } from './timeline.ts'
 import { TimeScale } from './timescale.ts'
 
@@ -375,7 +375,7 @@ export class Overview {
 
   private get moments(): readonly { kind: MomentKind; row: number }[] {
     const { marks, isPartial } = this.timeline
-    if (!isPartial) return storyOf(this.timeline)
+    if (!isPartial) return keyMoments(this.timeline)
     const { failure, leader, fault, election: campaign } = marks
     return Object.entries({ failure, leader, fault, campaign }).flatMap(([kind, rows]) =>
       rows.map((row) => ({ kind: kind as MomentKind, row })),

@@ -4,11 +4,11 @@ import { type DetailActions, renderDetails } from './details.ts'
 import { button, h } from './dom.ts'
 import { renderExplanation } from './explanation-panel.ts'
 import { coverage } from './findings.ts'
+import { keyMoments } from './key-moments.ts'
 import { MomentLinks, momentLink } from './moment-links.ts'
 import { findConflict } from './narrative/conflict.ts'
 import { SourcePanel } from './source-panel.ts'
 import { renderStatePanel } from './state-panel.ts'
-import { storyOf } from './story.ts'
 import { TermList } from './term-list.ts'
 import type { Timeline } from './timeline.ts'
 
@@ -120,7 +120,7 @@ export class SidePanel {
     if (this.source) this.lowerPanel.prepend(this.source.element)
     this.termList =
       terms.length > 0 ? new TermList(timeline, this.actions.selectTerm) : null
-    const moments = storyOf(timeline)
+    const moments = keyMoments(timeline)
     this.momentLinks =
       moments.length > 0
         ? new MomentLinks(timeline, moments, this.actions.selectTerm)

@@ -14,7 +14,7 @@ export class KvConsole {
   private readonly valueInput = textField('Value', 'blue')
   private readonly serverSelect = selectField('Server to try first', ['any server'])
   private readonly responses = h('ol', {
-    class: 'answers',
+    class: 'responses',
     'aria-live': 'polite',
     'aria-label': 'Responses',
     tabindex: 0,

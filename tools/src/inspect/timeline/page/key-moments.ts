@@ -16,7 +16,7 @@ const EPSILON_MS = 1e-6
 const cache = new WeakMap<Timeline, readonly Moment[]>()
 
 /** Empty for a cluster's log, which omits too much of what happened. */
-export function storyOf(timeline: Timeline): readonly Moment[] {
+export function keyMoments(timeline: Timeline): readonly Moment[] {
   const moments =
     cache.get(timeline) ?? (timeline.isPartial ? [] : findMoments(timeline))
   cache.set(timeline, moments)
@@ -43,7 +43,7 @@ export function rowAtTime(timeline: Timeline, ms: number, tolerance = 0): number
   // A link means the same event whether or not the log has the test's steps.
   const rows = near.filter((row) => timeline.event[row] !== EVENT['test-step'])
   return (
-    storyOf(timeline).find(({ row }) => rows.includes(row))?.row ??
+    keyMoments(timeline).find(({ row }) => rows.includes(row))?.row ??
     rows.findLast((row) => isDecision(timeline, row)) ??
     rows[0] ??
     near[0] ??
