@@ -1,15 +1,13 @@
 import { join } from 'node:path'
 import { createTempDir, removeIfPossible } from '../../base/cli/cleanup.ts'
-import { cpuMsSince } from '../../sim/diagnose/cpu-time.ts'
 import { STUB_PREFIX } from '../../sim/diagnose/stub.ts'
+import { startWatchdog, type Watchdog } from '../../sim/diagnose/watchdog.ts'
 import type { SourceOverrides } from '../exercise/solution-patcher.ts'
 import { CancelledError, isRunaway, type PartTests, type TestFailure } from './tests.ts'
 
-/** CPU time, so that a busy machine reaches the same result. */
 const CPU_LIMIT_MS = 20_000
 /** For a test that waits instead of computing. */
 const TIME_LIMIT_MS = 60_000
-const POLL_MS = 100
 /** A rule test may still say what is wrong after others have run away, but each is slow. */
 const RULE_SETTINGS = { RAFT_RUNAWAYS: '8' }
 
@@ -18,7 +16,7 @@ export class TrialRunner {
   isOutOfTime = false
   private readonly tests: PartTests
   private readonly test: string
-  private readonly timer: NodeJS.Timeout
+  private readonly watchdog: Watchdog
   private cancellation: Promise<void> | null = null
   private ruleFailures: TestFailure[] | null = null
   /** The search repeats some trials. */
@@ -37,15 +35,11 @@ export class TrialRunner {
   constructor(tests: PartTests, test: string) {
     this.tests = tests
     this.test = test
-    const cpuAtStart = process.cpuUsage()
-    // Count polls instead of reading a clock, so that a sleeping laptop uses up no time.
-    let waitedMs = 0
-    this.timer = setInterval(() => {
-      waitedMs += POLL_MS
-      if (cpuMsSince(cpuAtStart) < CPU_LIMIT_MS && waitedMs < TIME_LIMIT_MS) return
+    this.watchdog = startWatchdog(({ cpuMs, waitedMs }) => {
+      if (cpuMs < CPU_LIMIT_MS && waitedMs < TIME_LIMIT_MS) return
       this.isOutOfTime = true
       this.cancellation ??= tests.invalidate([])
-    }, POLL_MS)
+    })
   }
 
   /** @param seeds tries seeds 1 to this, instead of the one that failed. */
@@ -82,7 +76,7 @@ export class TrialRunner {
   }
 
   async close(): Promise<void> {
-    clearInterval(this.timer)
+    this.watchdog.stop()
     await this.cancellation
     this.tests.overrideSources(new Map())
     Object.assign(process.env, this.settings)

@@ -3,7 +3,6 @@
 import { appendFileSync, existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { VitestPluginContext } from 'vitest/node'
-import { idleDetector } from '../../base/cli/idle.ts'
 import { muteConsole } from '../../base/cli/mute-console.ts'
 import { slashed } from '../../base/cli/platform.ts'
 import { readText } from '../../base/cli/read-text.ts'
@@ -12,9 +11,9 @@ import { workerCount } from '../../base/cli/workers.ts'
 import { compileSources } from '../../base/parts/compile.ts'
 import { sourceInCopy } from '../../base/parts/copy.ts'
 import { filesInSrc } from '../../base/parts/imports.ts'
-import { cpuMsSince } from '../../sim/diagnose/cpu-time.ts'
 import { instrument } from '../../sim/diagnose/instrument.ts'
 import { clearRunaway, readRunaway } from '../../sim/diagnose/runaway.ts'
+import { startWatchdog } from '../../sim/diagnose/watchdog.ts'
 import { Explorer, TERMINATION_INVARIANT } from '../../sim/explore/explorer.ts'
 import { generateSchedule } from '../../sim/explore/generate.ts'
 import { loadPart } from '../../sim/explore/load.ts'
@@ -47,11 +46,8 @@ const LONG_RUN_EVENTS = 30_000
 const DURATION_S = 5
 /** Code that is idle for this long is considered hung. */
 const HANG_TIMEOUT_MS = 10_000
-/** Less CPU time than this between checks is idle. Even a busy machine grants more. */
-const IDLE_CPU_MS = 4
 /** Once a test has failed, there is something to report, so don't wait for a slow one. */
 const CPU_LIMIT_AFTER_FAILURE_S = 3
-const WATCHDOG_INTERVAL_MS = 250
 
 muteConsole((call) =>
   appendFileSync(process.env.RAFT_GRADE_LOGGED ?? '', `${JSON.stringify(call)}\n`),
@@ -65,29 +61,15 @@ process.on('message', (request: RunnerRequest) => void handleRequest(request))
 /** Off for the explorer, which enforces its own limits. */
 let isWatchdogOn = false
 let mayStopEarly = false
-/** CPU usage as of the last progress, and as of the last check. */
-let cpuAtProgress = process.cpuUsage()
-let cpuAtLastCheck = cpuAtProgress
-let idleMs = 0
-const looksIdle = idleDetector(IDLE_CPU_MS)
 
-// Measure CPU time, so that a busy or suspended machine doesn't cause a timeout.
 const cpuLimitS = Number(process.env.RAFT_GRADE_SECONDS)
-setInterval(() => {
-  const isIdle = looksIdle(cpuMsSince(cpuAtLastCheck))
-  cpuAtLastCheck = process.cpuUsage()
-  idleMs = isWatchdogOn && isIdle ? idleMs + WATCHDOG_INTERVAL_MS : 0
+const { noteProgress } = startWatchdog(({ cpuMs, idleMs }) => {
+  if (!isWatchdogOn) return
   const hasFailed = existsSync(process.env.RAFT_GRADE_FAILED ?? '')
   const limitS = hasFailed && mayStopEarly ? CPU_LIMIT_AFTER_FAILURE_S : cpuLimitS
-  if (isWatchdogOn && cpuMsSince(cpuAtProgress) > limitS * 1000)
-    process.exit(EXIT_CPU_LIMIT)
+  if (cpuMs > limitS * 1000) process.exit(EXIT_CPU_LIMIT)
   if (idleMs >= HANG_TIMEOUT_MS) process.exit(EXIT_HUNG)
-}, WATCHDOG_INTERVAL_MS)
-
-function noteProgress(): void {
-  cpuAtProgress = process.cpuUsage()
-  idleMs = 0
-}
+})
 
 async function handleRequest(request: RunnerRequest): Promise<void> {
   noteProgress()

@@ -4,10 +4,10 @@
  */
 import { getHeapStatistics } from 'node:v8'
 import type { Site } from '../../base/source/syntax-tree.ts'
-import { cpuMsSince } from './cpu-time.ts'
 import { discardFlood } from './flood.ts'
 import { type Runaway, RunawayError, writeRunaway } from './runaway.ts'
 import { noteRpc, watchTimer } from './stale-timers.ts'
+import { cpuMsSince } from './watchdog.ts'
 
 /** Several times what a loop over every byte of the largest snapshot needs. */
 const MAX_ITERATIONS = 200_000_000

@@ -5,6 +5,7 @@ import { UsageError } from '../../base/cli/exit.ts'
 import { noteMutedCall } from '../../base/cli/mute-console.ts'
 import { showProgress } from '../../base/cli/progress.ts'
 import { memoryBytes } from '../../base/cli/workers.ts'
+import { startWatchdog, type Watchdog } from '../diagnose/watchdog.ts'
 import { INCONCLUSIVE_REASONS } from '../model-check/monitor.ts'
 import {
   parseStartState,
@@ -25,7 +26,6 @@ import { workerUrl } from './worker-url.ts'
 
 /** An event that takes longer than this is treated as an infinite loop. */
 const EVENT_TIMEOUT_MS = 60_000
-const POLL_MS = 1_000
 /** Enough for about five million states. */
 const MAX_HEAP_MB = 4096
 
@@ -94,17 +94,14 @@ export async function runModelCheck(
     ({ done, rate }) =>
       `${name}: ${done} states, ${rate}/s, depth ${lastProgress.depth}`,
   )
-  let timer: NodeJS.Timeout | undefined
+  let watchdog: Watchdog | undefined
   try {
     return await new Promise((resolve, reject) => {
-      let quietMs = 0
-      // Count polls instead of reading a clock, so that a sleeping laptop isn't a stall.
-      timer = setInterval(() => {
-        quietMs += POLL_MS
-        if (quietMs > EVENT_TIMEOUT_MS) reject(new UsageError(HANG_MESSAGE))
-      }, POLL_MS)
+      watchdog = startWatchdog(({ waitedMs }) => {
+        if (waitedMs > EVENT_TIMEOUT_MS) reject(new UsageError(HANG_MESSAGE))
+      })
       worker.on('message', (message: ModelCheckMessage) => {
-        quietMs = 0
+        watchdog?.noteProgress()
         if ('report' in message) resolve(message.report)
         else if ('problem' in message) reject(new UsageError(message.problem))
         else if ('mutedCall' in message) noteMutedCall(message.mutedCall)
@@ -119,7 +116,7 @@ export async function runModelCheck(
       })
     })
   } finally {
-    clearInterval(timer)
+    watchdog?.stop()
     progress.stop()
     await worker.terminate()
   }

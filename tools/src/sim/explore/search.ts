@@ -1,5 +1,6 @@
 import { UsageError } from '../../base/cli/exit.ts'
 import { type Progress, showProgress } from '../../base/cli/progress.ts'
+import { cpuMsSince } from '../diagnose/watchdog.ts'
 import { FAULTS } from '../simulator/faults/index.ts'
 import type { Part } from '../simulator/index.ts'
 import type { ExploreOptions } from './options.ts'
@@ -98,9 +99,8 @@ export function stopwatch(): () => SearchTimes {
   const cpuBefore = process.cpuUsage()
   return () => {
     const seconds = (performance.now() - startedAt) / 1000
-    // All threads of this process, including compilation and garbage collection.
-    const { user, system } = process.cpuUsage(cpuBefore)
-    return { beganAt, seconds, coreSeconds: (user + system) / 1e6 }
+    // This includes compilation and garbage collection.
+    return { beganAt, seconds, coreSeconds: cpuMsSince(cpuBefore) / 1000 }
   }
 }
 

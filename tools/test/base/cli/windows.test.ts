@@ -4,7 +4,6 @@ import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import fc from 'fast-check'
 import { beforeEach, expect, test, vi } from 'vitest'
-import { idleDetector } from '../../../src/base/cli/idle.ts'
 import {
   dotestCommand,
   expandWildcards,
@@ -144,13 +143,4 @@ test('only some versions of Node fail to delete an accented path', () => {
   const hasProblem = (version: string) => findDeletionProblem('C:\\', ['C:\\é'], version)
   expect(versions.filter(hasProblem)).toEqual(affected)
   expect(findDeletionProblem('C:\\', ['é', 'C:\\e'], '24.2.0')).toBeNull()
-})
-
-test('a stray tick of CPU time is idle, but steady work is not', () => {
-  const polls = (every: number) =>
-    Array.from({ length: 40 }, (_, i) => (i % every === 0 ? 15.6 : 0))
-  expect(polls(8).map(idleDetector(4))).not.toContain(false)
-  expect(polls(2).map(idleDetector(4))).toContain(false)
-  pretend('linux')
-  expect([3, 4, 3].map(idleDetector(4))).toEqual([true, false, true])
 })

@@ -2,9 +2,12 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { NOT_STARTED, watchForStall } from '../../../src/sim/explore/stall.ts'
 
 /** @returns the stall, and the seconds of real time until it, with a limit of 10 s. */
-function stallWith(cores: number, seedAt = (_second: number) => 1): string {
+function stallWith(cores: number, seedAt = (_second: number) => 1, tickMs = 1e-3) {
   vi.useFakeTimers({ now: 0 })
-  const usage = () => ({ user: Date.now() * 1000 * cores, system: 0 })
+  const usage = () => ({
+    user: Math.floor((Date.now() * cores) / tickMs) * tickMs * 1000,
+    system: 0,
+  })
   const spy = vi.spyOn(process, 'cpuUsage').mockImplementation(usage)
   onTestFinished(() => {
     spy.mockRestore()
@@ -36,4 +39,13 @@ test.each([0, 1])('with %i cores, a slow start and slow seeds are no stall', (co
   const seedAt = (second: number) =>
     second < 100 ? NOT_STARTED : Math.floor(second / 9)
   expect(stallWith(cores, seedAt)).toBe('none')
+})
+
+test('on Windows, a stray tick of CPU time is idle, but steady work is not', () => {
+  const [strayTicks, steadyTicks] = [1 / 128, 1 / 32]
+  expect(stallWith(strayTicks, undefined, 15.6)).toBe('none')
+  const spy = vi.spyOn(process, 'platform', 'get').mockReturnValue('win32')
+  onTestFinished(() => spy.mockRestore())
+  expect(stallWith(strayTicks, undefined, 15.6)).toBe('idle after 10 s')
+  expect(stallWith(steadyTicks, undefined, 15.6)).toBe('none')
 })
