@@ -2,8 +2,8 @@
 import { writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { groupBy } from '../src/base/testlog/collections.ts'
 import { checkLinearizability, MODELS } from '../src/inspect/histories/check.ts'
-import { groupBy } from '../src/inspect/histories/collections.ts'
 import { type LoadedHistory, readHistory } from '../src/inspect/histories/read.ts'
 import type { HistoryRow } from '../src/inspect/histories/rows.ts'
 import {

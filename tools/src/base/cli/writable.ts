@@ -27,7 +27,8 @@ export function cacheFolder(name: string): string {
   return writableFolder(join('tools/dist/cache', name))
 }
 
-function isWritable(folder: string): boolean {
+/** Whether the folder can be written to, or else created. */
+export function isWritable(folder: string): boolean {
   try {
     accessSync(folder, constants.W_OK)
     return true

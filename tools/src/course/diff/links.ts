@@ -1,7 +1,8 @@
 /** How a diff refers to the repository's files. */
-import { readFileSync } from 'node:fs'
+
 import { join } from 'node:path'
 import Handlebars from 'handlebars'
+import { readOptionalText } from '../../base/cli/optional-file.ts'
 import { headingAnchor } from '../../base/markdown/anchor.ts'
 import { type Heading, parseHeadings } from '../../base/markdown/read.ts'
 import type { PartComparison } from './compare.ts'
@@ -64,11 +65,7 @@ export function readHeadings(root: string, file: string): Heading[] {
 
 /** Returns an empty string for a missing file: a reader's own part has no chapter. */
 export function readMarkdown(root: string, file: string): string {
-  try {
-    return readFileSync(join(root, file), 'utf8')
-  } catch {
-    return ''
-  }
+  return readOptionalText(join(root, file))
 }
 
 function sectionPath(part: string, heading: string): string {

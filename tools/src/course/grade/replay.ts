@@ -2,18 +2,12 @@
  * Writes the test logs for the grader's pages, each with a command that reproduces it.
  * If the graded code or tests aren't those in the exercise, the command runs a copy.
  */
-import {
-  accessSync,
-  constants,
-  cpSync,
-  existsSync,
-  mkdirSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs'
+
+import { cpSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { dotestCommand } from '../../base/cli/platform.ts'
 import { readText } from '../../base/cli/read-text.ts'
+import { isWritable } from '../../base/cli/writable.ts'
 import { fixTestImports, withImportsOfCopy } from '../../base/parts/copy.ts'
 import { listFilesRecursively } from '../../base/parts/files.ts'
 import { linkPackages, packageJsonFor } from '../../base/parts/packages.ts'
@@ -125,15 +119,6 @@ function folderToReplay(
   writeCopy(trials, fromSolution, join(folder, COPIES_DIR, page, part))
   writeFileSync(join(folder, COPIES_DIR, '.gitignore'), '*\n')
   return `${exercise}/${COPIES_DIR}/${page}/${part}`
-}
-
-function isWritable(folder: string): boolean {
-  try {
-    accessSync(folder, constants.W_OK)
-    return true
-  } catch {
-    return false
-  }
 }
 
 function hasCurrentTests({ location: { root, part, folder } }: Trials): boolean {

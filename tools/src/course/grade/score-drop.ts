@@ -1,7 +1,8 @@
 /** Explains a drop in the score, since even a correct change can cause one. */
+
 import { createHash } from 'node:crypto'
-import { readFileSync } from 'node:fs'
 import { writeFileAtomic } from '../../base/cli/atomic-write.ts'
+import { readOptionalJson } from '../../base/cli/optional-file.ts'
 import { findBodies } from '../exercise/bodies.ts'
 import { shortName } from '../exercise/plan.ts'
 import { readSourceFiles } from '../exercise/sources.ts'
@@ -61,12 +62,6 @@ function shortHash(text: string): string {
 
 /** @returns null if the file is missing or corrupt. Grading works without it. */
 function readSavedGrade(file: string): SavedGrade | null {
-  try {
-    const { percent, methods }: Partial<SavedGrade> = JSON.parse(
-      readFileSync(file, 'utf8'),
-    )
-    return typeof percent === 'number' && methods ? { percent, methods } : null
-  } catch {
-    return null
-  }
+  const { percent, methods } = readOptionalJson<Partial<SavedGrade>>(file) ?? {}
+  return typeof percent === 'number' && methods ? { percent, methods } : null
 }

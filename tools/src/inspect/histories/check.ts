@@ -1,5 +1,5 @@
+import { groupBy } from '../../base/testlog/collections.ts'
 import type { Anomaly } from './anomaly.ts'
-import { groupBy } from './collections.ts'
 import type { History, Operation } from './history.ts'
 import {
   acknowledgedVersions,

@@ -8,7 +8,7 @@
  * - An append that some read has certainly seen must not lead there.
  * - Once a read's only possible base is written, that read must remain possible.
  */
-import { bisect } from './collections.ts'
+import { bisect } from '../../base/testlog/collections.ts'
 import type { Operation } from './history.ts'
 import { isReadOnly, type Model } from './model.ts'
 import { INITIAL_WRITE, traceReads } from './provenance.ts'

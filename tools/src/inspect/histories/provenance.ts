@@ -3,7 +3,7 @@
  * is a base, which is the initial value or a write that replaces it, followed by any
  * number of appends. Values may repeat, so there can be several candidates for each.
  */
-import { groupBy } from './collections.ts'
+import { groupBy } from '../../base/testlog/collections.ts'
 import type { Operation } from './history.ts'
 import { isReadOnly } from './model.ts'
 import { type Segment, type Write, WriteDictionary } from './write-dictionary.ts'

@@ -6,8 +6,9 @@
  * A key's version is the log index of its last write. Versions therefore order all
  * writes, and each valid state corresponds to a prefix of that order.
  */
+
+import { bisect } from '../../base/testlog/collections.ts'
 import { type Anomaly, invocationsAndReturns } from './anomaly.ts'
-import { bisect } from './collections.ts'
 import type { History, ListItem, Operation, StaleRead } from './history.ts'
 import { isReadOnly } from './model.ts'
 import { isSpecified } from './specified.ts'

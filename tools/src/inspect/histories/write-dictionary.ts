@@ -1,4 +1,4 @@
-import { bisect, groupBy } from './collections.ts'
+import { bisect, groupBy } from '../../base/testlog/collections.ts'
 import type { Operation } from './history.ts'
 
 export type Write = Pick<Operation, 'f' | 'value' | 'invokedAt' | 'returnedAt'>

@@ -6,6 +6,7 @@
  * did. It's written before any client gets a result, but never fsynced: a power failure
  * only leaves some entries without a record.
  */
+
 import {
   closeSync,
   existsSync,
@@ -14,6 +15,7 @@ import {
   readFileSync,
   writeSync,
 } from 'node:fs'
+import { bisect } from '../../base/testlog/collections.ts'
 
 /**
  * A command is `doubted` if it threw while the state was in doubt, and `unknown` if this
@@ -165,11 +167,6 @@ function upTo(index: number, runs: readonly Run[]): Run[] {
 
 /** A binary search, since a machine may reject every other command. */
 function outcomeAt(index: number, runs: readonly Run[]): Recorded | null {
-  let [low, high] = [0, runs.length]
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    if ((runs[middle] as Run).last < index) low = middle + 1
-    else high = middle
-  }
-  return runs[low]?.outcome ?? null
+  const position = bisect(0, runs.length, (i) => (runs[i] as Run).last >= index)
+  return runs[position]?.outcome ?? null
 }

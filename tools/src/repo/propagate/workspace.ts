@@ -2,10 +2,12 @@
  * The checkout, and the edits in it that still have to be propagated. It remembers the
  * last run, so that the next one neither repeats an edit nor reopens a resolved conflict.
  */
+
 import { readFileSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { writeFilesAtomic } from '../../base/cli/atomic-write.ts'
 import { changedFiles, gitPath, resolveCommit, textAt } from '../../base/cli/git.ts'
+import { readOptionalJson } from '../../base/cli/optional-file.ts'
 import { Edit } from './edit.ts'
 
 interface LastRun {
@@ -31,7 +33,7 @@ export class Workspace {
     this.root = root
     const commit = resolveCommit(root, base)
     this.lastRunFile = gitPath(root, 'propagate.json')
-    const saved = readLastRun(this.lastRunFile)
+    const saved = readOptionalJson<LastRun>(this.lastRunFile)
     const changed = changedFiles(root, commit, '.')
     const isCurrent =
       saved?.commit === commit && saved.updated.every((path) => changed.includes(path))
@@ -95,12 +97,4 @@ export class Workspace {
 
 export function hasConflictMarkers(text: string | null): boolean {
   return /^<{7} /m.test(text ?? '')
-}
-
-function readLastRun(file: string): LastRun | null {
-  try {
-    return JSON.parse(readFileSync(file, 'utf8'))
-  } catch {
-    return null
-  }
 }

@@ -1,5 +1,7 @@
 /** Reports of code that never finishes. */
-import { readFileSync, rmSync, writeFileSync } from 'node:fs'
+
+import { rmSync, writeFileSync } from 'node:fs'
+import { readOptionalJson } from '../../base/cli/optional-file.ts'
 import type { Site } from '../../base/source/syntax-tree.ts'
 import { TERMINATION_INVARIANT } from '../../base/testlog/invariants.ts'
 
@@ -43,9 +45,5 @@ export function clearRunaway(): void {
 }
 
 export function readRunaway(file = reportFile()): Runaway | null {
-  try {
-    return JSON.parse(readFileSync(file, 'utf8'))
-  } catch {
-    return null // Nothing was reported.
-  }
+  return readOptionalJson(file)
 }

@@ -2,7 +2,7 @@
  * Detects a missing `await` in a scenario. Without it, the scenario's checks run too
  * early or never, and it may pass without testing anything.
  */
-import { readFileSync } from 'node:fs'
+import { readOptionalText } from '../../base/cli/optional-file.ts'
 import { relativePath } from '../../base/cli/platform.ts'
 import { ROOT } from '../../base/cli/root.ts'
 
@@ -131,9 +131,5 @@ function callSite({ stack = '' }: Error): { file: string; line: number } {
 
 function sourceLine(error: Error): string {
   const { file, line } = callSite(error)
-  try {
-    return readFileSync(file, 'utf8').split('\n')[line - 1] ?? ''
-  } catch {
-    return ''
-  }
+  return readOptionalText(file).split('\n')[line - 1] ?? ''
 }

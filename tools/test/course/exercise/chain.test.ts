@@ -11,6 +11,7 @@ import {
   parseDeclarations,
   printBlock,
 } from '../../../src/base/source/declarations.ts'
+import { groupBy } from '../../../src/base/testlog/collections.ts'
 import { bodyTexts } from '../../../src/course/exercise/bodies.ts'
 import { withOwnImports } from '../../../src/course/exercise/imports.ts'
 import { makeExercise } from '../../../src/course/exercise/make.ts'
@@ -24,7 +25,6 @@ import {
 } from '../../../src/course/exercise/plan.ts'
 import { patchBlock } from '../../../src/course/exercise/solution-patcher.ts'
 import { readSourceFiles } from '../../../src/course/exercise/sources.ts'
-import { groupBy } from '../../../src/inspect/logs/shared/group-by.ts'
 import { runTypeChecker } from '../../../src/sim/diagnose/type-errors.ts'
 import { newFolderPath, SLOW } from './copy.ts'
 

@@ -1,7 +1,7 @@
 // @module-tag slow
 /** Which servers form a cluster, and whose a line is, when the logs say little. */
 import { expect, test } from 'vitest'
-import { groupBy } from '../../../src/inspect/logs/shared/group-by.ts'
+import { groupBy } from '../../../src/base/testlog/collections.ts'
 import { asHclog, asZap, etcd, hashicorp, type Line } from './cluster-logs.ts'
 import { analyzeLogs } from './saved-logs.ts'
 

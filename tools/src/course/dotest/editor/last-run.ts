@@ -1,7 +1,8 @@
 /** Remembers each folder's last test, for when the cursor is in a source file. */
-import { readFileSync } from 'node:fs'
+
 import { join } from 'node:path'
 import { writeFileAtomic } from '../../../base/cli/atomic-write.ts'
+import { readOptionalJson } from '../../../base/cli/optional-file.ts'
 import { writableFolder } from '../../../base/cli/writable.ts'
 
 export interface LastTest {
@@ -26,13 +27,9 @@ const FAULT_VARIABLES = ['RAFT_UNRELIABLE_RPC', 'RAFT_FORCE_MORE_REELECTION']
 
 /** @returns null if the record is missing or corrupt. */
 export function readLastRun(part: string): LastRun | null {
-  try {
-    const run = JSON.parse(readFileSync(fileFor(part), 'utf8'))
-    const isTest = run.test && Number.isInteger(run.seed) && Array.isArray(run.variables)
-    return isTest || run.command ? run : null
-  } catch {
-    return null
-  }
+  const run = Object(readOptionalJson(fileFor(part)))
+  const isTest = run.test && Number.isInteger(run.seed) && Array.isArray(run.variables)
+  return isTest || run.command ? run : null
 }
 
 export async function saveLastRun(part: string, run: LastRun | null): Promise<void> {

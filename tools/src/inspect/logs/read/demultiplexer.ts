@@ -1,4 +1,4 @@
-import { groupBy } from '../shared/group-by.ts'
+import { groupBy } from '../../../base/testlog/collections.ts'
 import { skipSegments } from './cluster/format-reader.ts'
 import type { Segment } from './cluster/track.ts'
 import type { LogCollector } from './order/collector.ts'

@@ -1,5 +1,5 @@
+import { bisect, groupBy } from '../../../base/testlog/collections.ts'
 import { KNOWN_EVENTS, type KnownEvent } from '../../../base/testlog/event.ts'
-import { groupBy } from '../../logs/shared/group-by.ts'
 import { ROLES } from '../../logs/shared/run.ts'
 import {
   ENTRY_KINDS,
@@ -661,14 +661,7 @@ function decodeTimes(
 
 /** Binary search for the index of the last value ≤ `limit`, or -1 if there is none. */
 export function floorIndex(values: ArrayLike<number>, limit: number): number {
-  let low = 0
-  let high = values.length
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    if ((values[middle] ?? 0) <= limit) low = middle + 1
-    else high = middle
-  }
-  return low - 1
+  return bisect(0, values.length, (i) => (values[i] ?? 0) > limit) - 1
 }
 
 function floorValue(values: ArrayLike<number>, limit: number): number {

@@ -1,5 +1,5 @@
+import { groupBy } from '../../../base/testlog/collections.ts'
 import type { LoggedError } from '../../../base/testlog/evidence.ts'
-import { groupBy } from '../../logs/shared/group-by.ts'
 import type { RunFailure } from '../../logs/shared/run.ts'
 import type { StepRow } from '../page-format.ts'
 

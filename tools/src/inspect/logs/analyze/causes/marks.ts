@@ -1,4 +1,5 @@
 /** The few lines of a cluster's logs that can explain an election. */
+import { bisect } from '../../../../base/testlog/collections.ts'
 import type { Clue, ClueKind } from '../../shared/event.ts'
 import { type LogLine, loggedTime } from '../findings.ts'
 
@@ -210,11 +211,5 @@ function precedesReign({ kind, term = Infinity }: Mark, ledTerm: number): boolea
 
 /** The index of the first mark after a row. */
 function indexAfter(marks: readonly Mark[], row: number): number {
-  let [low, high] = [0, marks.length]
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    if ((marks[middle] as Mark).row <= row) low = middle + 1
-    else high = middle
-  }
-  return low
+  return bisect(0, marks.length, (i) => (marks[i] as Mark).row > row)
 }

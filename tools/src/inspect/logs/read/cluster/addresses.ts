@@ -1,5 +1,5 @@
 /** hashicorp/raft identifies a server by its address, which another pod may get later. */
-import { groupBy } from '../../shared/group-by.ts'
+import { groupBy } from '../../../../base/testlog/collections.ts'
 import { rotationStem, siblingLocation } from './names.ts'
 import { programOf, type Segment, serverIds, type Track, tracksOf } from './track.ts'
 

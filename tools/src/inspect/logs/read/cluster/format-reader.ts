@@ -1,5 +1,5 @@
 import { OVERSIZED_LINE } from '../../../../base/cli/lines.ts'
-import { groupBy } from '../../shared/group-by.ts'
+import { groupBy } from '../../../../base/testlog/collections.ts'
 import type { FormatOptions, LogFormat, LogRecord } from '../formats/format.ts'
 import { SPECIFIC_FORMATS } from '../formats/index.ts'
 import { json } from '../formats/json.ts'

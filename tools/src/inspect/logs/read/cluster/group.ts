@@ -2,7 +2,7 @@
  * Decides which logs come from the same cluster. Clusters often reuse IDs and addresses,
  * and merging two of them would show two leaders in a term, so IDs alone aren't enough.
  */
-import { groupBy } from '../../shared/group-by.ts'
+import { groupBy } from '../../../../base/testlog/collections.ts'
 import { MAX_SKEW_MS } from './causality.ts'
 import {
   intersects,

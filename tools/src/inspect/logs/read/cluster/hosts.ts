@@ -1,5 +1,5 @@
 /** Uses the hosts that wrappers name to identify and name servers. */
-import { groupBy } from '../../shared/group-by.ts'
+import { groupBy } from '../../../../base/testlog/collections.ts'
 import type { ServerLog } from './format-reader.ts'
 import { isSmallNumber } from './names.ts'
 import { serverIds, tracksOf } from './track.ts'

@@ -1,6 +1,6 @@
 /** Merges a cluster's logs by time, except that no effect comes before its cause. */
 
-import { groupBy } from '../../shared/group-by.ts'
+import { groupBy } from '../../../../base/testlog/collections.ts'
 import {
   type Dependencies,
   DependencyScanner,

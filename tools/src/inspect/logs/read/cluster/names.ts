@@ -1,6 +1,6 @@
 /** Names servers and timelines, and assigns each server a column. */
 import { basename, dirname, resolve } from 'node:path'
-import { groupBy } from '../../shared/group-by.ts'
+import { groupBy } from '../../../../base/testlog/collections.ts'
 import { DAY } from '../formats/timestamp.ts'
 import { type LogOrigin, programOf, type Segment, serverIds, tracksOf } from './track.ts'
 

@@ -1,5 +1,5 @@
 /** Finds the points at which a cluster was wiped or restored, but kept its log files. */
-import { groupBy } from '../../shared/group-by.ts'
+import { groupBy } from '../../../../base/testlog/collections.ts'
 import { MAX_SKEW_MS } from './causality.ts'
 import { type LeaderSighting, type Segment, Track, tracksOf } from './track.ts'
 

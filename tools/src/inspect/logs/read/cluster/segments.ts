@@ -1,4 +1,4 @@
-import { groupBy } from '../../shared/group-by.ts'
+import { groupBy } from '../../../../base/testlog/collections.ts'
 import { LeaderMentions } from './leader-mentions.ts'
 import type { ClusterRecord, ParsedLine } from './record-buffer.ts'
 import { RerunMonitor } from './reruns.ts'

@@ -1,7 +1,7 @@
 /** Collects the logs of all inputs, and repairs those that were saved out of order. */
 
+import { groupBy } from '../../../../base/testlog/collections.ts'
 import { pluralize } from '../../../../base/testlog/plural.ts'
-import { groupBy } from '../../shared/group-by.ts'
 import { createGroupLog, type ServerLog } from '../cluster/format-reader.ts'
 import { identifyByHost } from '../cluster/hosts.ts'
 import { LineParser } from '../cluster/line-parser.ts'

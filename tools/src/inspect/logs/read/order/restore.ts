@@ -4,7 +4,7 @@
  * the two: they only grow, so the right order is the one that contradicts them least.
  */
 
-import { groupBy } from '../../shared/group-by.ts'
+import { groupBy } from '../../../../base/testlog/collections.ts'
 import { compareTimes, MAX_JITTER_MS } from '../cluster/order-monitor.ts'
 import type { ParsedLine } from '../cluster/record-buffer.ts'
 import { dropRepeats, type Entry, type Run, splitRuns } from './runs.ts'

@@ -1,6 +1,6 @@
 /** Cuts a log wherever its time steps back, and drops the lines that the parts share. */
 
-import { groupBy } from '../../shared/group-by.ts'
+import { groupBy } from '../../../../base/testlog/collections.ts'
 import { compareTimes, isUnique } from '../cluster/order-monitor.ts'
 import type { ParsedLine } from '../cluster/record-buffer.ts'
 

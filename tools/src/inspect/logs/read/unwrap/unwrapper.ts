@@ -1,6 +1,6 @@
 /** The first step of reading: takes each line out of the wrappers it was saved in. */
 import { MAX_LINE_BYTES, OVERSIZED_LINE } from '../../../../base/cli/lines.ts'
-import { groupBy } from '../../shared/group-by.ts'
+import { groupBy } from '../../../../base/testlog/collections.ts'
 import { plainText } from '../plain-text.ts'
 import { type InputLine, type LineSource, sourceOfPath } from './layer.ts'
 import { PayloadSurvey } from './payloads.ts'

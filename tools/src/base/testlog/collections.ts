@@ -15,16 +15,16 @@ export function bisect(
 }
 
 /** Like `Map.groupBy`, which Node 20 lacks. */
-export function groupBy<T>(
-  items: readonly T[],
-  nameOf: (item: T) => string,
-): Map<string, T[]> {
-  const groups = new Map<string, T[]>()
+export function groupBy<Item, Key>(
+  items: readonly Item[],
+  keyOf: (item: Item) => Key,
+): Map<Key, Item[]> {
+  const groups = new Map<Key, Item[]>()
   for (const item of items) {
-    const name = nameOf(item)
-    const group = groups.get(name)
+    const key = keyOf(item)
+    const group = groups.get(key)
     if (group) group.push(item)
-    else groups.set(name, [item])
+    else groups.set(key, [item])
   }
   return groups
 }
