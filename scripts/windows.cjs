@@ -3,7 +3,7 @@ const { existsSync, realpathSync } = require('node:fs')
 
 /**
  * The versions of Node whose `fs.rmSync` skips a non-ASCII path, or crashes on it
- * (nodejs/node#61067). Each range includes its first version, but not its last.
+ * (nodejs/node#61067).
  */
 const BROKEN_DELETION = [
   { from: '23.0.0', fixedIn: '24.13.1' },
@@ -12,7 +12,7 @@ const BROKEN_DELETION = [
 
 /**
  * Finds a path that the command will use, but below which this Node can't delete files.
- * Storage calls `rmSync`, in our code and in every exercise, so all we can do is say so.
+ * Every exercise has its own calls of `rmSync`, so all we can do is say so.
  *
  * @param {string} root the repository.
  * @param {string[]} args the command's arguments, some of which may be paths.
@@ -58,7 +58,8 @@ function realSpelling(folder) {
  */
 function withoutStrayQuote(argument) {
   const folder = argument.slice(0, -1)
-  const wasMangled = argument.endsWith('"') && /\\.* /.test(folder)
+  const isPathWithSpace = folder.includes('\\') && folder.includes(' ')
+  const wasMangled = argument.endsWith('"') && isPathWithSpace
   return wasMangled && existsSync(folder) ? folder : argument
 }
 

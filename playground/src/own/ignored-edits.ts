@@ -7,8 +7,8 @@ import { typescriptLanguage } from '@codemirror/lang-javascript'
 
 const OVERRIDDEN_CONSTANTS = ['DEFAULT_TIMING', 'LEASE_PROMISE_MS']
 
-/** Tokens that a formatter or a remark may add without changing a value. */
-const IGNORED_TOKENS = new Set([',', ';', 'LineComment', 'BlockComment'])
+/** Adding or removing these tokens doesn't change a value. */
+const COSMETIC_TOKENS = new Set([',', ';', 'LineComment', 'BlockComment'])
 
 /** The names of the overridden constants whose values differ in two versions of raft.ts. */
 export function ignoredEdits(original: string, edited: string): string[] {
@@ -28,7 +28,7 @@ function topLevelValues(source: string): Map<string, string> {
       const tokens: string[] = []
       declaration.cursor().iterate(({ node, name, from, to }) => {
         const isToken = node.firstChild === null
-        if (isToken && !IGNORED_TOKENS.has(name)) tokens.push(source.slice(from, to))
+        if (isToken && !COSMETIC_TOKENS.has(name)) tokens.push(source.slice(from, to))
       })
       const [_keyword, name = ''] = tokens
       values.set(name, tokens.slice(tokens.indexOf('=') + 1).join(' '))

@@ -1,7 +1,8 @@
 import type { BuildOptions } from 'esbuild'
 
 /** esbuild's options. By default, the bundle is an ES module for Node. */
-export interface BundleOptions extends BuildOptions {
+export interface BundleOptions
+  extends Omit<BuildOptions, 'plugins' | 'outdir' | 'write'> {
   /** Changes the text of each source. Use a separate cache for each such function. */
   readonly adapt?: (text: string) => string
 }
@@ -13,7 +14,8 @@ export const REQUIRE_BANNER: { readonly js: string }
 export function findBundle(cache: string, options: BundleOptions): string | undefined
 
 /**
- * The folder of an up-to-date build, which is made first if necessary.
+ * The folder of an up-to-date build, which is made first if necessary. That deletes the
+ * outdated ones.
  *
  * @param cache a folder for the builds of this one program.
  * @throws esbuild's error, or a system error if the build cannot be saved.

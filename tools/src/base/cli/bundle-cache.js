@@ -23,7 +23,7 @@ const LOCKFILE = fileURLToPath(
 /** Records what went into a build. It's written last, so it also marks a complete one. */
 const MANIFEST = 'manifest.json'
 
-/** The brackets keep `readSources` from inlining the URL, if this file is bundled too. */
+/** It says `['url']`, because `readSources` would replace the usual spelling in here. */
 export const REQUIRE_BANNER = {
   js: "import { createRequire as bundleRequire } from 'node:module'; const require = bundleRequire(import.meta['url']);",
 }
@@ -70,7 +70,7 @@ async function writeBundle(cache, { adapt, ...options }) {
  * An esbuild plugin that notes each source's version before reading it. It also inlines
  * a module's URL and directory, so that bundled code still finds the files next to it.
  */
-function readSources(versions, adapt = String) {
+function readSources(versions, adapt = (text) => text) {
   return {
     name: 'sources',
     setup({ onLoad }) {
@@ -107,7 +107,7 @@ function isCurrent(build, options) {
   )
 }
 
-/** A build that is in use, or that another user owns, can wait for the next time. */
+/** A build that can't be deleted, such as another user's, is only wasted space. */
 function remove(folder) {
   try {
     rmSync(folder, { recursive: true, force: true })

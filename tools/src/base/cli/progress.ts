@@ -18,7 +18,7 @@ interface ProgressState {
 const REDRAW_MS = 100
 const BAR_WIDTH = 30
 const MIN_BAR_WIDTH = 5
-/** For the spinner, and for the terminal to echo ^C without wrapping the line. */
+/** Columns for the spinner, and for the terminal to echo ^C without wrapping the line. */
 const MARGINS = 5
 const SHOW_CURSOR = '\u001b[?25h'
 
@@ -41,7 +41,7 @@ export async function showProgress(
   let spinner: Spinner | undefined
   const render = (): string => {
     const rate = (done * 1000) / (performance.now() - startedAt)
-    const timeLeft = done > 0 ? formatSeconds(((total ?? done) - done) / rate) : '?'
+    const timeLeft = total && done > 0 ? formatSeconds((total - done) / rate) : '?'
     const text = describe({ done, rate: Math.round(rate), timeLeft })
     const width = (process.stderr.columns || 80) - MARGINS
     const barWidth = Math.min(BAR_WIDTH, width - text.length - 1)
@@ -73,7 +73,7 @@ function startSpinner(create: (options: Options) => Spinner, text: string): Spin
   delete process.env.CI
   const spinner = create({ handleSignals: false }).start(text)
   if (CI !== undefined) process.env.CI = CI
-  // It hides the cursor, which would stay hidden after Ctrl-Z or a kill.
+  // The spinner has hidden the cursor, which would stay hidden after Ctrl-Z or a kill.
   writeSync(process.stderr.fd, SHOW_CURSOR)
   return spinner
 }
@@ -81,7 +81,7 @@ function startSpinner(create: (options: Options) => Spinner, text: string): Spin
 function hasTerminalToItself(): boolean {
   if (!process.stderr.isTTY || process.env.TERM === 'dumb') return false
   // The reader of a pipe, such as tee or less, writes to the terminal without telling us.
-  // After a plain fstat of a pipe, Node 20 may not follow the symlinks of the next import.
+  // Without `bigint`, Node 20 reuses the pipe's stats when it resolves the next import.
   const stdout = fstatSync(1, { bigint: true })
   return !stdout.isFIFO() && !stdout.isSocket()
 }

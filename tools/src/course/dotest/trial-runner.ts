@@ -35,8 +35,8 @@ export class TrialRunner {
   constructor(tests: PartTests, test: string) {
     this.tests = tests
     this.test = test
-    this.watchdog = startWatchdog(({ cpuMs, waitedMs }) => {
-      if (cpuMs < CPU_LIMIT_MS && waitedMs < TIME_LIMIT_MS) return
+    this.watchdog = startWatchdog(({ cpuMs, elapsedMs }) => {
+      if (cpuMs < CPU_LIMIT_MS && elapsedMs < TIME_LIMIT_MS) return
       this.isOutOfTime = true
       this.cancellation ??= tests.invalidate([])
     })

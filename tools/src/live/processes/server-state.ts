@@ -6,7 +6,7 @@
  */
 export type ProcessState = 'running' | 'paused' | 'down' | 'removed'
 
-/** The fields that we use of a response to `GET /status`, which docs/http.md describes. */
+/** A response to `GET /status` (see docs/http.md), without the fields that we don't use. */
 export interface ServerStatus {
   readonly id: number
   readonly term: number

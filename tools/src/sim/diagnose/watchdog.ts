@@ -2,24 +2,25 @@
 import { cpuTickMs } from '../../base/cli/platform.ts'
 
 const POLL_MS = 250
-/** Less CPU time than this between polls is idle. Even a busy machine grants more. */
+/** A process that uses less CPU time than this between polls counts as idle. */
 const IDLE_CPU_MS = 4
 
 /**
- * The time since the last progress. Limits on CPU time give a busy machine the same
- * result. Real time is counted in polls, so that a sleeping laptop uses up none.
+ * The time since the last progress. A limit on CPU time doesn't depend on how busy the
+ * machine is. Real time is counted in polls, so that a sleeping laptop uses up none.
  */
 export interface Usage {
-  /** Of all of the process's threads. */
+  /** The CPU time of all of the process's threads. */
   readonly cpuMs: number
-  /** The most that any one thread can have used. */
+  /** The same, but at most one core's worth per poll, as an estimate for one worker. */
   readonly threadCpuMs: number
-  readonly waitedMs: number
-  /** How long the process has used next to no CPU time. A starved one can look idle. */
+  /** Real time. */
+  readonly elapsedMs: number
+  /** How long the process has been idle. On an overloaded machine, it may be starved. */
   readonly idleMs: number
 }
 
-const NO_USAGE: Usage = { cpuMs: 0, threadCpuMs: 0, waitedMs: 0, idleMs: 0 }
+const NO_USAGE: Usage = { cpuMs: 0, threadCpuMs: 0, elapsedMs: 0, idleMs: 0 }
 
 export interface Watchdog {
   noteProgress(): void
@@ -31,7 +32,7 @@ export function startWatchdog(onPoll: (usage: Usage) => void): Watchdog {
   let usage = NO_USAGE
   let cpuAtPoll = process.cpuUsage()
   // Windows charges CPU time in whole ticks, so even a waiting process is sometimes
-  // charged a lot. This spreads such a charge over later polls.
+  // charged a lot. This is what remains of such a charge, as idle polls pay it off.
   let excessMs = 0
   const timer = setInterval(() => {
     const usedMs = cpuMsSince(cpuAtPoll)
@@ -39,11 +40,11 @@ export function startWatchdog(onPoll: (usage: Usage) => void): Watchdog {
     excessMs += usedMs - IDLE_CPU_MS
     // User time and system time can each gain a tick.
     const isIdle = excessMs < 2 * cpuTickMs()
-    if (!isIdle || excessMs < 0) excessMs = 0
+    excessMs = isIdle ? Math.max(0, excessMs) : 0
     usage = {
       cpuMs: usage.cpuMs + usedMs,
       threadCpuMs: usage.threadCpuMs + Math.min(usedMs, POLL_MS),
-      waitedMs: usage.waitedMs + POLL_MS,
+      elapsedMs: usage.elapsedMs + POLL_MS,
       idleMs: isIdle ? usage.idleMs + POLL_MS : 0,
     }
     onPoll(usage)

@@ -97,8 +97,8 @@ export async function runModelCheck(
   let watchdog: Watchdog | undefined
   try {
     return await new Promise((resolve, reject) => {
-      watchdog = startWatchdog(({ waitedMs }) => {
-        if (waitedMs > EVENT_TIMEOUT_MS) reject(new UsageError(HANG_MESSAGE))
+      watchdog = startWatchdog(({ elapsedMs }) => {
+        if (elapsedMs > EVENT_TIMEOUT_MS) reject(new UsageError(HANG_MESSAGE))
       })
       worker.on('message', (message: ModelCheckMessage) => {
         watchdog?.noteProgress()

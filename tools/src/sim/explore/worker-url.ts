@@ -5,8 +5,8 @@ import { cacheFolder } from '../../base/cli/writable.ts'
 
 /**
  * The URL of a JavaScript bundle of one of this directory's workers. A worker thread
- * can't run the TypeScript source: in some versions of Node, loaders don't apply to it,
- * and they also slow down the simulator.
+ * can't run the TypeScript source: in some versions of Node, tsx doesn't apply to it,
+ * and tsx also slows down the simulator.
  */
 export async function workerUrl(name: 'worker' | 'model-check-worker'): Promise<URL> {
   // The cache may be outside the checkout. So the bundle includes its packages, and its
@@ -15,7 +15,7 @@ export async function workerUrl(name: 'worker' | 'model-check-worker'): Promise<
     entryPoints: [join(import.meta.dirname, `${name}.ts`)],
     outExtension: { '.js': '.mjs' },
     banner: REQUIRE_BANNER,
-    // For setup-error.ts.
+    // setup-error.ts uses the map to name a line in a reader's own invariant.
     sourcemap: 'external',
   })
   return pathToFileURL(join(folder, `${name}.mjs`))

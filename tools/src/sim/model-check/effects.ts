@@ -1,9 +1,9 @@
 /**
  * What a server does during one event: it sends messages, sets timers, applies entries
- * and writes to its disk. The model checker records these instead of carrying them out.
+ * and writes to its disk. The model checker records these, to choose what happens next.
  *
  * Timers, messages and states each have an `internedId`, a small integer that stands for
- * everything that affects their future. The search compares these to spot a state that
+ * their contents. The search compares these to spot a state that
  * it has already visited.
  */
 import type { Rpc } from '../../base/testlog/event.ts'
@@ -32,18 +32,18 @@ export interface ModelMessage extends Omit<Rpc, 'id'> {
   readonly callerIncarnation: number
   /**
    * The objects that the caller kept for the callee when it sent the request, such as a
-   * batch in flight. `onReply` may check that they are still current, so two messages
-   * with the same ID can have different effects if only one's objects are.
+   * batch in flight. `onReply` may ignore the reply if the caller has replaced them
+   * since, so the search gives such a message another ID.
    */
   readonly peerObjects: readonly object[]
   readonly internedId: number
-  /** Set on the copy without `onReply` that replaces a request when its caller crashes. */
+  /** When a caller crashes, its request is replaced by a copy. This is the one it sent. */
   readonly original?: ModelMessage
   /** In a replay, identifies the caller's reply callback. */
   readonly callbackIndex?: number
 }
 
-/** A power failure during an event, or between two events if the crash is the event. */
+/** A power failure during an event. Between events, only `flushedFraction` matters. */
 export interface CrashPoint {
   /** Each disk write has a boundary before it and one after it. They count from 0. */
   readonly writeBoundary: number
@@ -51,14 +51,14 @@ export interface CrashPoint {
   readonly flushedFraction: number
 }
 
-/** Fractions that make a disk keep zero, one, two or all of three unsynced records. */
+/** If three records are unsynced, these make the disk keep zero, one, two or all. */
 export const FLUSHED_FRACTIONS = [0, 0.34, 0.67, 0.999] as const
 
 /** Collects an event's effects while it runs, and cuts the power if it's told to. */
 export class EffectRecorder {
   readonly sent: ModelMessage[] = []
   readonly applied: AppliedEntry[] = []
-  /** How many the event has reached so far. The search later crashes it at each. */
+  /** The write boundaries reached so far. The search later crashes it at each. */
   writeBoundaries = 0
   /** Identifies the event, to distinguish its effects from those of other events. */
   readonly eventKey: string

@@ -2,6 +2,9 @@
  * One incarnation of a server, from startup to its next crash. It runs the part's real
  * code with fake dependencies, so that nothing happens unless the model checker chooses
  * it: the clock is stopped, a timer only joins a list, and a message is only recorded.
+ *
+ * A callback is identified by its source code. That is exact only for the code that
+ * copy-safety.ts lists; for any other, replayed-server.ts also compares past inputs.
  */
 import { silentLogger } from '../../base/testlog/logger.ts'
 import { handleRequest } from '../simulator/handlers.ts'
@@ -70,14 +73,15 @@ export class Incarnation {
       onReply?.(args)
       return
     }
-    // A handler either returns its reply, or passes it to the callback later.
+    // A handler either returns its reply, or returns nothing and calls `reply` later.
     const reply = (result: unknown) => this.sendReply(message, result)
     reply(handleRequest(this.context.part, this.server, method, args, reply))
   }
 
   private sendReply(request: ModelMessage, result: unknown): void {
+    if (!result) return
     // A caller that has crashed has forgotten its request, and would drop the reply.
-    if (!result || !request.onReply) return
+    if (!request.onReply) return
     const { from, to, internedId } = request
     const args = result as ModelMessage['args']
     // Equal replies to different requests have different effects.
@@ -88,20 +92,20 @@ export class Incarnation {
     call: Pick<ModelMessage, 'from' | 'to' | 'method' | 'args' | 'onReply'>,
   ): void {
     const peerObjects = this.peerObjects(call.to)
-    // So do equal requests with different callbacks. A function's text is its source.
+    // Equal requests have different effects if their callbacks' source code differs.
     this.send(
       { ...call, kind: 'request', callerIncarnation: this.number, peerObjects },
       `${call.onReply}`,
     )
   }
 
-  /** @param origin what else its effect depends on, besides its contents. */
-  private send(message: Omit<ModelMessage, 'internedId'>, origin: string): void {
+  /** @param extraKey what else its effect depends on, besides its contents. */
+  private send(message: Omit<ModelMessage, 'internedId'>, extraKey: string): void {
     const { interner, currentRecorder } = this.context
     const { from, to, method, kind } = message
     // Frozen, because the same message is delivered in many states.
     const args = deepFreeze(deepCopy(message.args))
-    const text = `${from}>${to} ${method} ${kind} ${JSON.stringify(args)} ${origin}`
+    const text = `${from}>${to} ${method} ${kind} ${JSON.stringify(args)} ${extraKey}`
     currentRecorder().sent.push({ ...message, args, internedId: interner.of(text) })
   }
 
@@ -142,9 +146,9 @@ export class Incarnation {
       },
       setTimeout: (callback, ms) => {
         const kind = classifyTimer(ms, TIMING.heartbeatInterval)
-        // A zero-delay callback may capture variables of the event that scheduled it.
-        const origin = kind === 'turn' ? currentRecorder().eventKey : ''
-        const internedId = interner.of(`${kind} ${origin} ${callback}`)
+        // A `turn` timer has no delay, and may capture variables of the event that set it.
+        const extraKey = kind === 'turn' ? currentRecorder().eventKey : ''
+        const internedId = interner.of(`${kind} ${extraKey} ${callback}`)
         const timer = new ModelTimer(kind, callback, internedId)
         timers.push(timer)
         return timer
