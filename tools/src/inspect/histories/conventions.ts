@@ -1,5 +1,5 @@
 /** Decisions that depend on a whole history: its model, key style and initial value. */
-import { MODELS, type ModelName } from './check.ts'
+import type { ModelName } from './check.ts'
 import { HistoryError } from './events.ts'
 import type { RawEvent } from './source.ts'
 import { canonical, isPair, isSame } from './values.ts'
@@ -7,8 +7,8 @@ import { canonical, isPair, isSame } from './values.ts'
 type Fields = RawEvent['fields']
 
 export const OPERATIONS: Readonly<Record<ModelName, readonly unknown[]>> = {
-  register: MODELS.register([]).operations,
-  kv: [...MODELS.kv([]).operations, 'list'],
+  register: ['read', 'write', 'cas'],
+  kv: ['get', 'put', 'append', 'delete', 'cas', 'list'],
 }
 
 export interface Conventions {

@@ -1,12 +1,7 @@
 /** Jepsen's history.edn: one map per line, or a vector of maps in any layout. */
 import { createEdnParser, ednToJson, keywordName, parseFlatMap } from './edn-values.ts'
 import { HistoryError } from './events.ts'
-import {
-  type HistorySource,
-  noSkippedLines,
-  type RawEvent,
-  type SkippedLines,
-} from './source.ts'
+import type { HistorySource, RawEvent, SkippedLines } from './source.ts'
 import { isPair, isRecord } from './values.ts'
 
 /** The bottom of the parser's stack while it is in a vector or a list. */
@@ -20,7 +15,7 @@ export class EdnSource implements HistorySource {
   private readonly events: RawEvent[] = []
   private lastLine = 0
 
-  constructor(skipped: SkippedLines = noSkippedLines()) {
+  constructor(skipped: SkippedLines) {
     this.left = skipped
   }
 

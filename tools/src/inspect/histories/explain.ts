@@ -17,7 +17,8 @@ export function explainCheckResult(
   if (result.fault) return explainAnomaly(result.fault)
   const { key, operations, longest, stuckAt } = result
   const keySuffix = key ? ` for key ${JSON.stringify(key)}` : ''
-  const toLine = (index: number) => `  ${formatOperationAt(result, index)}`
+  const toLine = (index: number) =>
+    `  ${formatOperation(operations[index] as Operation)}`
   const order = longest.map((index) => operations[index] as Operation)
   const after = operations.some(isSpecified) ? replayOrder(order) : null
   const stuckLines = stuckAt.slice(0, MAX_SHOWN_OPERATIONS).flatMap((index) => {
@@ -59,11 +60,6 @@ export function explainUnknown({
 function explainAnomaly({ reason, operation, before }: Anomaly): string[] {
   const operations = before ? [before, operation] : [operation]
   return [reason, ...operations.map((involved) => `  ${formatOperation(involved)}`)]
-}
-
-function formatOperationAt({ operations }: HistoryCheckResult, index: number): string {
-  const operation = operations[index]
-  return operation ? formatOperation(operation) : ''
 }
 
 function formatOperation(operation: Operation): string {

@@ -2,7 +2,6 @@
 import { parseEdn } from './edn-values.ts'
 import {
   type HistorySource,
-  noSkippedLines,
   type RawEvent,
   type SkippedLines,
   skipLine,
@@ -23,7 +22,7 @@ export class JepsenLogSource implements HistorySource {
   readonly left: SkippedLines
   private readonly events: RawEvent[] = []
 
-  constructor(skipped: SkippedLines = noSkippedLines()) {
+  constructor(skipped: SkippedLines) {
     this.left = skipped
   }
 

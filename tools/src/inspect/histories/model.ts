@@ -6,8 +6,6 @@ import { isSame } from './values.ts'
  * equal if `textOf` returns the same string for both.
  */
 export interface Model<State> {
-  readonly name: string
-  readonly operations: readonly string[]
   initial(value: unknown): State
   /** The state after an operation, or undefined if its response is impossible. */
   step(state: State, operation: Operation): State | undefined
@@ -30,8 +28,6 @@ export interface Model<State> {
 
 /** A register with read, write and compare-and-swap. */
 export const registerModel: Model<unknown> = {
-  name: 'register',
-  operations: ['read', 'write', 'cas'],
   initial: (value) => value ?? null,
   step(state, { f, value, response }) {
     if (!matchesIfReported(response?.previous, state)) return undefined
@@ -87,8 +83,6 @@ export interface KeyState {
  * have.
  */
 export const keyValueModel = (knownVersions: ReadonlySet<unknown>): Model<KeyState> => ({
-  name: 'kv',
-  operations: ['get', 'put', 'append', 'delete', 'cas'],
   initial: (value) => ({
     value: value ?? null,
     version: null,
@@ -252,8 +246,6 @@ export function multiKeyModel<State>(
   const lookup = (store: StoreState<State>, key: string): State =>
     store.has(key) ? (store.get(key) as State) : initialKeyState
   return {
-    name: model.name,
-    operations: [...model.operations, 'list'],
     initial: () => new Map(),
     step(state, operation) {
       if (operation.f === 'list') return afterList(model, state, operation)

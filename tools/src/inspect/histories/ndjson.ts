@@ -1,11 +1,9 @@
 /** JSON events, one per line, optionally inside an array. */
 import { HistoryError } from './events.ts'
-import { type HistorySource, noSkippedLines, type RawEvent } from './source.ts'
+import type { HistorySource, RawEvent } from './source.ts'
 import { isRecord } from './values.ts'
 
 export class NdjsonSource implements HistorySource {
-  /** Always empty: an invalid line is an error. */
-  readonly left = noSkippedLines()
   private readonly events: RawEvent[] = []
 
   take(text: string, line: number): void {

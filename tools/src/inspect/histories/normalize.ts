@@ -2,10 +2,10 @@
 import type { ModelName } from './check.ts'
 import { type Conventions, inferConventions, isRead, isTuple } from './conventions.ts'
 import { atLine } from './error-location.ts'
-import { HistoryBuilder, HistoryError } from './events.ts'
+import { HistoryError } from './events.ts'
 import type { History } from './history.ts'
 import { mergeBlocksByTime } from './joined.ts'
-import { type HistoryRow, rowToEvent } from './rows.ts'
+import { HistoryBuilder, type HistoryRow } from './rows.ts'
 import type { RawEvent } from './source.ts'
 import {
   ALL_OPERATIONS,
@@ -71,10 +71,9 @@ export function normalize(
       if (index % EVENTS_PER_POLL === 0) poll?.()
       atLine(file, event.line, () => {
         const row = toRow(event, pendingCalls, conventions, notes)
-        const normalized = rowToEvent(row)
-        builder.add(normalized)
-        if (row.type === 'invoke') pendingCalls.set(normalized.process, row)
-        else pendingCalls.delete(normalized.process)
+        builder.add(row)
+        if (row.type === 'invoke') pendingCalls.set(`${row.process}`, row)
+        else pendingCalls.delete(`${row.process}`)
       })
     })
     return builder.finish(conventions.initial)

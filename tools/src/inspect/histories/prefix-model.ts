@@ -45,8 +45,6 @@ export function isPlainKey(operations: readonly Operation[], initial: unknown): 
 }
 
 export class PrefixModel implements Model<Prefix>, Shortcuts<Prefix> {
-  readonly name = 'prefix'
-  readonly operations = []
   /** What each read returned, and the same texts sorted and without duplicates. */
   private readonly textsByRead = new Map<Operation, string>()
   private readonly texts: readonly string[]

@@ -1,7 +1,13 @@
 /** This project's history format, with one row per event. */
 import { checkLinearizability, type HistoryCheckResult } from './check.ts'
-import { HistoryBuilder, type HistoryEvent } from './events.ts'
-import type { Condition, History, Operation, OperationResponse } from './history.ts'
+import { HistoryError } from './events.ts'
+import type {
+  Condition,
+  History,
+  Operation,
+  OperationResponse,
+  StaleRead,
+} from './history.ts'
 
 /** An operation's invocation or completion, using Jepsen's field names. */
 export interface HistoryRow extends Pick<Operation, 'args' | 'specification'> {
@@ -31,49 +37,96 @@ export interface HistoryRow extends Pick<Operation, 'args' | 'specification'> {
   readonly life?: number | undefined
 }
 
-export function rowToEvent(row: HistoryRow): HistoryEvent {
-  const {
-    type,
-    process,
-    f,
-    key,
-    value,
-    time,
-    stale,
-    server,
-    life,
-    args,
-    specification,
-  } = row
-  return {
-    type,
+/** Pairs invocations with returns. Each process has at most one operation in flight. */
+export class HistoryBuilder {
+  private readonly operations: Operation[] = []
+  private readonly staleReads: StaleRead[] = []
+  private readonly ignoredOps: Operation[] = []
+  private readonly times: (number | undefined)[] = [undefined]
+  /** The in-flight operation of each process. */
+  private readonly pending = new Map<string, Operation>()
+  private eventCount = 0
+
+  /** @throws HistoryError if the row is inconsistent with the earlier ones. */
+  add(row: HistoryRow, client?: number): void {
+    const { type, f, key } = row
+    const process = `${row.process}`
+    this.eventCount += 1
+    this.times.push(row.time)
+    const invocation = this.pending.get(process)
+    if (type === 'invoke') {
+      if (invocation) {
+        throw new HistoryError(
+          `process ${process} invokes ${f} before ${invocation.f} returned`,
+        )
+      }
+      const operation = pendingOperation(row, this.eventCount)
+      this.pending.set(
+        process,
+        client === undefined ? operation : { ...operation, client },
+      )
+      return
+    }
+    if (!invocation)
+      throw new HistoryError(`process ${process} returns without an invocation`)
+    if (invocation.f !== f || invocation.key !== key) {
+      throw new HistoryError(
+        `process ${process} returns from ${f} ${key}, but had invoked ${invocation.f} ${invocation.key}`,
+      )
+    }
+    this.pending.delete(process)
+    const returnedAt = this.eventCount
+    if (type === 'info') this.addUnknown(invocation)
+    else if (type === 'fail') this.ignoredOps.push({ ...invocation, returnedAt })
+    else {
+      const operation = { ...invocation, returnedAt, response: responseOf(row) }
+      if (row.stale)
+        this.staleReads.push({ ...operation, incarnation: incarnationOf(row) })
+      else this.operations.push(operation)
+    }
+  }
+
+  finish(initial: unknown): History {
+    for (const invocation of this.pending.values()) this.addUnknown(invocation)
+    this.operations.sort((a, b) => a.invokedAt - b.invokedAt)
+    const { operations, staleReads, ignoredOps: others, times } = this
+    return { operations, staleReads, others, times, initial }
+  }
+
+  /** A read with no response constrains nothing, so the search can skip it. */
+  private addUnknown(invocation: Operation): void {
+    const isRead = READ_OPERATIONS.has(invocation.f) && !invocation.specification
+    if (isRead) this.ignoredOps.push(invocation)
+    else this.operations.push(invocation)
+  }
+}
+
+/** Creates an operation whose outcome is unknown until it returns. */
+function pendingOperation(row: HistoryRow, invokedAt: number): Operation {
+  const { process, f, key, value, args, specification } = row
+  const operation = {
     process: `${process}`,
     f,
     key,
     value,
-    time,
     condition: row.if ?? null,
-    args,
-    specification,
-    stale: stale
-      ? { incarnation: life === undefined ? null : `${server}.${life}` }
-      : null,
-    response: type === 'invoke' ? NO_RESPONSE : rowToResponse(row),
+    invokedAt,
+    returnedAt: Number.POSITIVE_INFINITY,
+    response: null,
   }
+  return args || specification ? { ...operation, args, specification } : operation
 }
 
-const NO_RESPONSE: OperationResponse = {}
+const READ_OPERATIONS = new Set(['get', 'read', 'list'])
 
-function rowToResponse({
-  f,
-  value,
-  previous,
-  version,
-  held,
-  result,
-}: HistoryRow): OperationResponse {
+function incarnationOf({ server, life }: HistoryRow): string | null {
+  return life === undefined ? null : `${server}.${life}`
+}
+
+function responseOf(row: HistoryRow): OperationResponse {
+  const { f, value, previous, version, held, result } = row
   if (result !== undefined) return { result, held, version }
-  const isRead = f === 'get' || f === 'read' || f === 'list'
+  const isRead = READ_OPERATIONS.has(f)
   return {
     value: isRead ? value : undefined,
     previous: isRead ? undefined : previous,
@@ -86,7 +139,7 @@ function rowToResponse({
 /** @throws HistoryError if a row is inconsistent with the earlier ones. */
 export function historyFromRows(rows: readonly HistoryRow[]): History {
   const builder = new HistoryBuilder()
-  for (const row of rows) builder.add(rowToEvent(row))
+  for (const row of rows) builder.add(row)
   return builder.finish(null)
 }
 

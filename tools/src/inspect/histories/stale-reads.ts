@@ -11,6 +11,7 @@ import { bisect } from '../../base/testlog/collections.ts'
 import { type Anomaly, invocationsAndReturns } from './anomaly.ts'
 import type { History, ListItem, Operation, StaleRead } from './history.ts'
 import { isReadOnly } from './model.ts'
+import { writtenValue } from './provenance.ts'
 import { isSpecified } from './specified.ts'
 import { isSame } from './values.ts'
 
@@ -203,19 +204,16 @@ function countUpTo(writes: readonly KnownWrite[], index: number): number {
   return bisect(0, writes.length, (i) => (writes[i] as KnownWrite).version > index)
 }
 
-function valueAfter({ f, value, response }: Operation): unknown {
-  if (f === 'delete') return null
-  if (f === 'cas') return (value as unknown[])[1]
-  if (f !== 'append') return value
+function valueAfter(write: Operation): unknown {
+  const { f, value, response } = write
+  if (f !== 'append') return writtenValue(write)
   return response?.previous === undefined
     ? undefined
     : `${response.previous ?? ''}${value}`
 }
 
 /** Whether a write could have produced the observed value. */
-function couldProduce({ f, value }: Operation, observed: unknown): boolean {
-  if (f === 'delete') return observed === null
-  if (f === 'append')
-    return typeof observed === 'string' && observed.endsWith(`${value}`)
-  return isSame(observed, f === 'cas' ? (value as unknown[])[1] : value)
+function couldProduce(write: Operation, observed: unknown): boolean {
+  if (write.f !== 'append') return isSame(observed, writtenValue(write))
+  return typeof observed === 'string' && observed.endsWith(`${write.value}`)
 }

@@ -10,7 +10,7 @@ import {
   invocationName,
   withLimitOptions,
 } from '../../base/cli/command.ts'
-import { EXIT_USAGE, runMain } from '../../base/cli/exit.ts'
+import { EXIT_USAGE, isSystemError, runMain } from '../../base/cli/exit.ts'
 import type { InputLimits } from '../../base/cli/input-limits.ts'
 import { openPage } from '../../base/cli/open.ts'
 import { expandWildcards, isWindows, quoteArgument } from '../../base/cli/platform.ts'
@@ -199,7 +199,7 @@ async function checkFile(file: string, options: Options): Promise<ResultRow | nu
     }
     const isTooDeep = error instanceof RangeError
     const isInputError = error instanceof HistoryError || isTooDeep
-    if (!isInputError && !(error instanceof Error && 'syscall' in error)) throw error
+    if (!isInputError && !isSystemError(error)) throw error
     const { message } = error as Error
     const reason = isTooDeep ? `${file} has values that are nested too deeply` : message
     printError(`error: ${reason}`, 'error: '.length)
@@ -236,10 +236,7 @@ function printResult(row: ResultRow, explanation: readonly string[]): void {
     `${file}  ${operations} operations, ${ms} ms`,
   )
   for (const note of notes) printRow('  note: ', note)
-  if (verdict === 'unknown') {
-    printLine(`  ${reason}`)
-    return
-  }
-  if (verdict === 'linearizable') return
-  for (const line of explanation) printLine(`  ${line}`)
+  if (verdict === 'unknown') printLine(`  ${reason}`)
+  if (verdict === 'not linearizable')
+    for (const line of explanation) printLine(`  ${line}`)
 }

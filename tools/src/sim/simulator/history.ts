@@ -1,6 +1,5 @@
-import { HistoryBuilder } from '../../inspect/histories/events.ts'
 import type { History } from '../../inspect/histories/history.ts'
-import { type HistoryRow, rowToEvent } from '../../inspect/histories/rows.ts'
+import { HistoryBuilder, type HistoryRow } from '../../inspect/histories/rows.ts'
 import { assertCheckable, withGuardedSpecification } from './specifications.ts'
 import type { AppliedEntry } from './view.ts'
 
@@ -31,7 +30,7 @@ export function placeOf(
 export function historyOfClients(rows: readonly HistoryRow[]): History {
   const builder = new HistoryBuilder()
   for (const row of rows)
-    builder.add(rowToEvent(withGuardedSpecification(row)), placeOf(row)?.client)
+    builder.add(withGuardedSpecification(row), placeOf(row)?.client)
   const history = builder.finish(null)
   assertCheckable(history)
   return history
