@@ -1,6 +1,6 @@
 import { InvariantViolation, type Part, type Simulation } from '../simulator/index.ts'
 import { logUniform, pick, type Random } from '../simulator/random.ts'
-import type { ClientPlan, Schedule } from './schedule.ts'
+import type { ClientPlan, GeneratorOptions, Schedule } from './schedule.ts'
 
 /** The probability that a schedule has clients, if the part serves them. */
 const CLIENTS_CHANCE = 0.6
@@ -46,10 +46,12 @@ export function withClients(
 export function withOtherReads(
   schedule: Schedule,
   random: Random,
-  generate: NonNullable<NonNullable<Part['clients']>['drawRead']>,
+  _options: GeneratorOptions,
+  part?: Pick<Part, 'clients'>,
 ): Schedule {
   const { clients, servers } = schedule
-  if (!clients || random() >= OTHER_READS_CHANCE) return schedule
+  const generate = part?.clients?.drawRead
+  if (!clients || !generate || random() >= OTHER_READS_CHANCE) return schedule
   const fraction = logUniform(random, ...OTHER_READS_FRACTION)
   const withReads = (operations: readonly object[]) =>
     operations.flatMap((operation) => {

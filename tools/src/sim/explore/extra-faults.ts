@@ -3,8 +3,13 @@
 import { FAULTS, type FaultName } from '../simulator/faults/index.ts'
 import { FaultSampler } from '../simulator/faults/sampler.ts'
 import { logUniform, pick, type Random, uniform } from '../simulator/random.ts'
-import type { GeneratorOptions } from './schedule.ts'
-import { type Schedule, type ScheduledFault, SLOW_KINDS } from './schedule.ts'
+import {
+  type GeneratorOptions,
+  type Schedule,
+  type ScheduledFault,
+  SLOW_KINDS,
+  withFaults,
+} from './schedule.ts'
 
 /** The probability of adding them, unless they are the only kinds allowed. */
 const EXTRA_FAULT_CHANCE = 0.2
@@ -53,12 +58,12 @@ export function withSlowness(
   // Most of them outlast the other faults, if the part must tolerate that.
   const slowFaults = randomFaults(kinds, sampler, options, options.toleratesSlowness)
   const otherFaults = random() < SLOW_ONLY_CHANCE ? [] : schedule.faults
-  const faults = sortByTime([...otherFaults, ...slowFaults])
-  if (!options.hasCommands) return { ...schedule, faults }
+  const slowed = withFaults({ ...schedule, faults: otherFaults }, slowFaults)
+  if (!options.hasCommands) return slowed
   const burstAtMs = Math.round(schedule.durationMs * uniform(random, 0.5, 1))
   const isBurst = random() < BURST_CHANCE
   const commandsAtMs = schedule.commandsAtMs.map((atMs) => (isBurst ? burstAtMs : atMs))
-  return { ...schedule, faults, commandsAtMs, commandLength }
+  return { ...slowed, commandsAtMs, commandLength }
 }
 
 /** Adds a kind of fault to some of the schedules. */
@@ -73,7 +78,7 @@ export function withFaultKind(
   if (random() >= effectiveChance([kind], options, chance)) return schedule
   const sampler = new FaultSampler(random, schedule.servers)
   const added = randomFaults([kind], sampler, options, false)
-  return { ...schedule, faults: sortByTime([...schedule.faults, ...added]) }
+  return withFaults(schedule, added)
 }
 
 /**
@@ -95,7 +100,7 @@ export function withCrashesAtSnapshots(
       moment: { on: 'snapshot' },
     }
   })
-  return { ...schedule, faults: sortByTime([...schedule.faults, ...crashes]) }
+  return withFaults(schedule, crashes)
 }
 
 /**
@@ -114,7 +119,7 @@ export function withLeadershipTransfers(schedule: Schedule, random: Random): Sch
       server: sampler.server(0),
     }
   })
-  return { ...schedule, faults: sortByTime([...schedule.faults, ...transfers]) }
+  return withFaults(schedule, transfers)
 }
 
 function effectiveChance(
@@ -149,8 +154,4 @@ function randomFaults(
       ...FAULTS[kind].draw(sampler),
     } as ScheduledFault
   })
-}
-
-function sortByTime(faults: ScheduledFault[]): ScheduledFault[] {
-  return faults.sort((a, b) => a.atMs - b.atMs)
 }

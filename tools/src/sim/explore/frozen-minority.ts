@@ -17,12 +17,12 @@ export function withFrozenMinority(
   schedule: Schedule,
   random: Random,
   { kinds, mayFreeze = true }: GeneratorOptions,
-  clients: Part['clients'],
+  part?: Pick<Part, 'clients'>,
 ): Schedule {
   const isPossible =
     mayFreeze &&
     kinds.includes('pause') &&
-    clients?.probe !== undefined &&
+    part?.clients?.probe !== undefined &&
     schedule.servers >= MIN_SERVERS
   if (!isPossible || random() >= FREEZE_CHANCE) return schedule
   return { ...schedule, freezes: pick(random, ['leader', 'followers'] as const) }

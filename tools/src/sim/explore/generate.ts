@@ -47,6 +47,16 @@ const CLUSTER_SIZES = [1, 2, 2, 3, 3, 3, 3, 3, 4, 4, 5, 5, 5, 5, 6, 7] as const
 /** The number of distinct election timeouts; 0 means no limit. */
 const TIMEOUT_COUNTS = [0, 0, 0, 1, 2, 5] as const
 
+type PartFeatures = Pick<Part, 'clients' | 'takeSnapshot' | 'members' | 'leases'>
+
+/** Adds a rare situation to some schedules. */
+type Addition = (
+  schedule: Schedule,
+  random: Random,
+  options: GeneratorOptions,
+  part?: PartFeatures,
+) => Schedule
+
 /** The parameters shared by all faults in one schedule. */
 interface FaultProfile {
   readonly kinds: readonly FaultName[]
@@ -85,7 +95,7 @@ const DIRECTORY_CHANCE = 0.1
 export function generateSchedule(
   seed: number,
   options: GeneratorOptions,
-  part?: Pick<Part, 'clients' | 'takeSnapshot' | 'members' | 'leases'>,
+  part?: PartFeatures,
 ): Schedule {
   const nextStream = randomStreams(seed)
   const random = nextStream()
@@ -96,13 +106,11 @@ export function generateSchedule(
     random() < CHASE_CHANCE
       ? leaderChaseProfile(random, kinds)
       : mixedProfile(random, kinds)
-  const generator = new FaultGenerator(random, servers, profile)
+  const sampler = new FaultSampler(random, servers)
   const faultTimes =
     profile.kinds.length > 0 ? randomTimes(random, profile.faultGapMs, durationMs) : []
-  const faults = faultTimes.map((atMs) =>
-    generator.fault(pick(random, profile.kinds), atMs),
-  )
-  const lingering = generator.lingeringFaults(kinds, durationMs)
+  const faults = faultTimes.map((atMs) => randomFault(sampler, profile, atMs))
+  const lingering = lingeringFaults(sampler, kinds, durationMs)
   const hasFile = options.kinds.includes('file') && random() < FILE_CHANCE
   const commandsAtMs = randomTimes(random, profile.commandGapMs, durationMs)
   const schedule: Schedule = {
@@ -115,57 +123,38 @@ export function generateSchedule(
     file: hasFile ? generateWalScenario(random) : null,
   }
   // These use separate random streams, so they don't affect the draws above.
-  const slowed = withSlowness(schedule, nextStream(), options)
-  const withLoad = withWorkload(slowed, nextStream, part?.clients)
-  const withChanges = INDEPENDENT_KINDS.reduce(
-    (soFar, kind) => withFaultKind(kind, soFar, nextStream(), options),
-    withLoad,
+  return additionsFor(part).reduce(
+    (soFar, add) => add(soFar, nextStream(), options, part),
+    schedule,
   )
-  const leased = withLeases(withChanges, nextStream(), options)
-  const withStorage = part?.takeSnapshot
-    ? withSnapshots(leased, nextStream, options)
-    : leased
-  const withTransfers = withLeadershipTransfers(withStorage, nextStream())
-  const withEntryLoss = withLostEntry(withTransfers, nextStream(), options)
-  const withConflicts = withDivergence(withEntryLoss, nextStream(), options)
-  const withReads = withSlowReads(withConflicts, nextStream(), options, part)
-  const withTimeouts = withMixedTimeouts(withReads, nextStream(), options)
-  const withFreeze = withFrozenMinority(
-    withTimeouts,
-    nextStream(),
-    options,
-    part?.clients,
-  )
-  return withLateRequest(withFreeze, nextStream(), options, part)
 }
 
-/** Adds crashes at snapshots, and power-loss scenarios for the data directory. */
-function withSnapshots(
-  schedule: Schedule,
-  nextStream: () => Random,
-  options: GeneratorOptions,
-): Schedule {
-  const withCrashes = withCrashesAtSnapshots(schedule, nextStream(), options)
-  const directoryRandom = nextStream()
-  const hasDirectory =
-    options.kinds.includes('file') && directoryRandom() < DIRECTORY_CHANCE
-  return hasDirectory
-    ? { ...withCrashes, folder: generateDirectoryScenario(directoryRandom) }
-    : withCrashes
+/** Each takes the next random stream, so a new one must go last. */
+function additionsFor({ clients, takeSnapshot }: PartFeatures = {}): Addition[] {
+  const additions: (Addition | undefined)[] = [
+    withSlowness,
+    clients && ((schedule, random) => withClients(schedule, random, clients.draw)),
+    clients?.drawRead && withOtherReads,
+    ...INDEPENDENT_KINDS.map((kind) => withFaultKind.bind(null, kind)),
+    withLeases,
+    takeSnapshot && withCrashesAtSnapshots,
+    takeSnapshot && withDirectoryScenario,
+    withLeadershipTransfers,
+    withLostEntry,
+    withDivergence,
+    withSlowReads,
+    withMixedTimeouts,
+    withFrozenMinority,
+    withLateRequest,
+  ]
+  return additions.filter((add) => add !== undefined)
 }
 
-/** Adds clients, and other kinds of reads, if the part supports them. */
-function withWorkload(
-  schedule: Schedule,
-  nextStream: () => Random,
-  clients: Part['clients'],
-): Schedule {
-  if (!clients) return schedule
-  const withLoad = withClients(schedule, nextStream(), clients.draw)
-  return clients.drawRead
-    ? withOtherReads(withLoad, nextStream(), clients.drawRead)
-    : withLoad
-}
+/** Adds a power-loss scenario for the data directory. */
+const withDirectoryScenario: Addition = (schedule, random, { kinds }) =>
+  kinds.includes('file') && random() < DIRECTORY_CHANCE
+    ? { ...schedule, folder: generateDirectoryScenario(random) }
+    : schedule
 
 /** Mixes kinds of faults, favoring a few kinds over many. */
 function mixedProfile(random: Random, kinds: readonly FaultName[]): FaultProfile {
@@ -198,65 +187,50 @@ function leaderChaseProfile(random: Random, kinds: readonly FaultName[]): FaultP
   }
 }
 
-class FaultGenerator {
-  private readonly random: Random
-  private readonly servers: number
-  private readonly profile: FaultProfile
-  private readonly sampler: FaultSampler
+function randomFault(
+  sampler: FaultSampler,
+  profile: FaultProfile,
+  atMs: number,
+): ScheduledFault {
+  const { random } = sampler
+  const { kinds, minMs, maxMs, leaderBias } = profile
+  const kind = pick(random, kinds)
+  const isPermanent = SOMETIMES_PERMANENT.includes(kind) && random() < 0.03
+  return {
+    atMs,
+    ...(!isPermanent && { forMs: Math.round(logUniform(random, minMs, maxMs)) }),
+    ...(random() < leaderBias && { fromLeader: true }),
+    kind,
+    ...FAULTS[kind].draw(sampler),
+  } as ScheduledFault
+}
 
-  constructor(random: Random, servers: number, profile: FaultProfile) {
-    this.random = random
-    this.servers = servers
-    this.profile = profile
-    this.sampler = new FaultSampler(random, servers)
+/**
+ * Generates the faults that outlast the others. Sometimes a minority stays isolated,
+ * and sometimes a lagging server rejoins with a fast clock.
+ */
+function lingeringFaults(
+  sampler: FaultSampler,
+  kinds: readonly FaultName[],
+  durationMs: number,
+): ScheduledFault[] {
+  const { random, servers } = sampler
+  const roll = random()
+  const atMs = Math.round(durationMs * uniform(random, 0.6, 1))
+  const server = sampler.server()
+  if (roll < 0.25 && kinds.includes('disconnect')) {
+    const maxMinority = Math.floor((servers - 1) / 2)
+    const ids = Array.from({ length: servers }, (_, id) => id)
+    const isolated = randomSubset(random, ids, Math.ceil(random() * maxMinority))
+    return isolated.map((server) => ({ kind: 'disconnect', server, atMs }))
   }
-
-  /**
-   * Generates the faults that outlast the others. Sometimes a minority stays isolated,
-   * and sometimes a lagging server rejoins with a fast clock.
-   */
-  lingeringFaults(kinds: readonly FaultName[], durationMs: number): ScheduledFault[] {
-    const roll = this.random()
-    const atMs = Math.round(durationMs * uniform(this.random, 0.6, 1))
-    const server = this.sampler.server()
-    if (roll < 0.25 && kinds.includes('disconnect')) {
-      const maxMinority = Math.floor((this.servers - 1) / 2)
-      const ids = Array.from({ length: this.servers }, (_, id) => id)
-      const isolated = randomSubset(
-        this.random,
-        ids,
-        Math.ceil(this.random() * maxMinority),
-      )
-      return isolated.map((server) => ({ kind: 'disconnect', server, atMs }))
-    }
-    if (roll < 0.5 && kinds.includes('disconnect') && kinds.includes('clock')) {
-      return [
-        { kind: 'disconnect', server, atMs, forMs: durationMs },
-        { kind: 'clock', server, atMs, rate: MAX_CLOCK_RATE },
-      ]
-    }
-    return []
+  if (roll < 0.5 && kinds.includes('disconnect') && kinds.includes('clock')) {
+    return [
+      { kind: 'disconnect', server, atMs, forMs: durationMs },
+      { kind: 'clock', server, atMs, rate: MAX_CLOCK_RATE },
+    ]
   }
-
-  fault(kind: FaultName, atMs: number): ScheduledFault {
-    return {
-      atMs,
-      ...this.duration(kind),
-      ...this.targeting(),
-      kind,
-      ...FAULTS[kind].draw(this.sampler),
-    } as ScheduledFault
-  }
-
-  private duration(kind: FaultName): { forMs?: number } {
-    const { minMs, maxMs } = this.profile
-    if (SOMETIMES_PERMANENT.includes(kind) && this.random() < 0.03) return {}
-    return { forMs: Math.round(logUniform(this.random, minMs, maxMs)) }
-  }
-
-  private targeting(): { fromLeader?: true } {
-    return this.random() < this.profile.leaderBias ? { fromLeader: true } : {}
-  }
+  return []
 }
 
 function randomTimes(random: Random, gapMs: number, durationMs: number): number[] {

@@ -1,10 +1,11 @@
 /** Schedules that stress lease reads. */
 import { pick, type Random, uniform } from '../simulator/random.ts'
-import type {
-  ClientPlan,
-  GeneratorOptions,
-  Schedule,
-  ScheduledFault,
+import {
+  type ClientPlan,
+  type GeneratorOptions,
+  type Schedule,
+  type ScheduledFault,
+  withFaults,
 } from './schedule.ts'
 
 const MAX_ATTACKS = 3
@@ -39,11 +40,10 @@ export function withLeases(
   const attacks = attackTimes.flatMap((atMs) =>
     leaseAttack(random, atMs, servers, [slowRate, fastRate]),
   )
-  const allFaults = [...clamped, ...attacks.filter(({ kind }) => kinds.includes(kind))]
+  const allowed = attacks.filter(({ kind }) => kinds.includes(kind))
   return {
-    ...schedule,
+    ...withFaults({ ...schedule, faults: clamped }, allowed),
     lease: true,
-    faults: allFaults.sort((a, b) => a.atMs - b.atMs),
     ...(clients && {
       clients: clients.map((client) => overlapWithAttack(client, random, attackTimes)),
     }),

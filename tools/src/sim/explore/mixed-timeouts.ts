@@ -1,11 +1,12 @@
 /** Schedules whose servers differ in their election timeouts. */
 import type { Timing } from '../simulator/part.ts'
 import { pick, type Random, uniform } from '../simulator/random.ts'
-import type {
-  GeneratorOptions,
-  Schedule,
-  ScheduledFault,
-  TimeoutRange,
+import {
+  type GeneratorOptions,
+  type Schedule,
+  type ScheduledFault,
+  type TimeoutRange,
+  withFaults,
 } from './schedule.ts'
 
 const MIXED_TIMEOUTS_CHANCE = 0.15
@@ -46,11 +47,8 @@ export function withMixedTimeouts(
   const steps = rollingChange(schedule, random).filter(({ kind }) =>
     kinds.includes(kind),
   )
-  return {
-    ...schedule,
-    electionTimeouts: { first: [oldRange], restarted: [newRange] },
-    faults: [...schedule.faults, ...steps].sort((a, b) => a.atMs - b.atMs),
-  }
+  const electionTimeouts = { first: [oldRange], restarted: [newRange] }
+  return { ...withFaults(schedule, steps), electionTimeouts }
 }
 
 /**

@@ -114,6 +114,15 @@ export interface Schedule {
   readonly folder?: DirectoryScenario | null
 }
 
+/** Adds faults to a schedule. Those that start together keep their order. */
+export function withFaults(
+  schedule: Schedule,
+  added: readonly ScheduledFault[],
+): Schedule {
+  const faults = [...schedule.faults, ...added].sort((a, b) => a.atMs - b.atMs)
+  return { ...schedule, faults }
+}
+
 function kindsGeneratedBy(strategy: string): FaultName[] {
   return FAULT_NAMES.filter((name) => FAULTS[name].drawn === strategy)
 }

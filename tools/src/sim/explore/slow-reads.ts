@@ -4,7 +4,7 @@
  */
 import type { Part } from '../simulator/index.ts'
 import { type Random, uniform } from '../simulator/random.ts'
-import type { GeneratorOptions, Schedule, ScheduledFault } from './schedule.ts'
+import { type GeneratorOptions, type Schedule, withFaults } from './schedule.ts'
 
 const SLOW_READS_CHANCE = 0.02
 const READER_COUNT = 5
@@ -22,24 +22,20 @@ export function withSlowReads(
   const createRead = part?.members && part.clients?.asks?.get
   if (!createRead || !kinds.includes('delay') || random() >= SLOW_READS_CHANCE)
     return schedule
-  const { durationMs, faults, clients = [] } = schedule
+  const { durationMs, clients = [] } = schedule
   const atMs = Math.round(durationMs * uniform(random, 0.1, 0.3))
   const maxMs = Math.round(uniform(random, ...MAX_DELAY_MS))
-  const delay: ScheduledFault = {
+  const delay = {
     kind: 'delay',
     atMs,
     forMs: durationMs - atMs,
     chance: 1,
     maxMs,
-  }
+  } as const
   const readers = Array.from({ length: READER_COUNT }, () => ({
     startsAtMs: atMs,
     gapMs: 1,
     operations: Array.from({ length: READS_PER_CLIENT }, () => createRead('key 0', '')),
   }))
-  return {
-    ...schedule,
-    faults: [...faults, delay].sort((a, b) => a.atMs - b.atMs),
-    clients: [...clients, ...readers],
-  }
+  return { ...withFaults(schedule, [delay]), clients: [...clients, ...readers] }
 }
