@@ -4,7 +4,6 @@ import { parse, resolve } from 'node:path'
 import { redirectTempDir } from '../../base/cli/cleanup.ts'
 import { runMain, UsageError } from '../../base/cli/exit.ts'
 import { describeMutedCall, muteConsole } from '../../base/cli/mute-console.ts'
-import { openPage } from '../../base/cli/open.ts'
 import { dotestCommand, expandWildcards } from '../../base/cli/platform.ts'
 import {
   colorize,
@@ -52,12 +51,13 @@ import {
 } from './options.ts'
 import {
   type Finding,
-  formatMs,
   replayCaseCommand,
   showCounterexample,
   showDefinition,
   showFinding,
   showSchedule,
+  showTimeline,
+  showViolation,
 } from './report.ts'
 import { watchUncaughtErrors } from './run.ts'
 import { type GeneratorOptions, type Schedule, STABLE_SEEDS } from './schedule.ts'
@@ -120,22 +120,13 @@ async function modelCheck(argument: string, options: ExploreOptions): Promise<nu
   const stopTimer = stopwatch()
   const report = await runModelCheck(name, code, task)
   const { seconds } = stopTimer()
-  const { states, depth, isAll, inconclusive, story: trace, violation } = report
+  const { states, depth, isAll, inconclusive, story, violation } = report
   await printDiagnosis(name, violation !== null, options)
   if (options.json) {
     const { servers, bounds, after } = task
     const parameters = { part: name, servers, ...bounds, after }
-    printVerbatim(
-      JSON.stringify({
-        ...parameters,
-        states,
-        depth,
-        isAll,
-        inconclusive,
-        violation,
-        story: trace,
-      }),
-    )
+    const results = { states, depth, isAll, inconclusive, violation, story }
+    printVerbatim(JSON.stringify({ ...parameters, ...results }))
   } else {
     printLine(summarizeModelCheck(task, report))
     const counterexample = caseFromReport(name, task, report)
@@ -145,7 +136,7 @@ async function modelCheck(argument: string, options: ExploreOptions): Promise<nu
     printVerbatim(
       `${counterexample ? '\n' : ''}Options: --model-check ${formatTaskFlags(task)}`,
     )
-    const rate = Math.round(states / seconds).toLocaleString('en')
+    const rate = formatNumber(states / seconds)
     if (!counterexample) printLine(`Traces of up to ${depth} events, ${rate} states/s`)
   }
   if (violation) return EXIT_VIOLATION
@@ -349,7 +340,7 @@ function missedGoals({ reached }: Tally): string[] {
 function printCoverage({ reached }: Tally): void {
   printLine('coverage goals reached:')
   for (const [name, count] of Object.entries(reached)) {
-    printRow(`  ${count.toLocaleString('en').padStart(9)} ×  `, coverageLabel(name))
+    printRow(`  ${formatNumber(count).padStart(9)} ×  `, coverageLabel(name))
   }
 }
 
@@ -376,15 +367,9 @@ async function replayFile(file: string, options: ExploreOptions): Promise<number
   )
   if (!bugName) await printDiagnosis(failingCase.part, violation !== null, options)
   showSchedule(schedule)
-  printLine(
-    violation
-      ? `  at ${formatMs(violation.atMs)} ${violation.message}`
-      : 'No violation.',
-  )
-  if (violation) showDefinition(violation.invariant)
-  const timeline = await writeTimeline(log, outDir)
-  printVerbatim(`Timeline: ${timeline}`)
-  if (options.open) await openPage(timeline)
+  if (violation) showViolation(violation)
+  else printLine('No violation.')
+  await showTimeline(await writeTimeline(log, outDir), options.open)
   return violation ? EXIT_VIOLATION : 0
 }
 

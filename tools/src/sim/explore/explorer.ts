@@ -5,7 +5,7 @@ import { noteMutedCall } from '../../base/cli/mute-console.ts'
 import { TERMINATION_INVARIANT } from '../../base/testlog/invariants.ts'
 import type { GeneratorOptions, Schedule } from './schedule.ts'
 import { NOT_STARTED, watchForStall } from './stall.ts'
-import type { Batch, FailingSeed, SystemFailure, Tally } from './worker.ts'
+import type { Batch, FailingSeed, SystemFailure, Tally, Task } from './worker.ts'
 import { workerUrl } from './worker-url.ts'
 
 export interface SeedSearch {
@@ -135,20 +135,14 @@ export class Explorer {
   /** Runs one schedule. @returns null if it violates no invariant. */
   async runSchedule(code: string, schedule: Schedule): Promise<FailingSeed | null> {
     const { seed } = schedule
-    const search = {
-      code,
-      keepGoing: false,
-      generatorOptions: UNUSED_OPTIONS,
-      schedule,
-      isReplay: true,
-    }
+    const search = { code, schedule, keepGoing: false, isReplay: true }
     const { result } = await this.runRange(search, { from: seed, end: seed + 1 })
     return result.found[0] ?? null
   }
 
   /** Runs a range of seeds in a worker, stopping if one hangs. */
   private async runRange(
-    search: Omit<SeedSearch, 'from' | 'seeds'> & { readonly schedule?: Schedule },
+    search: Task,
     { from, end }: SeedRange,
   ): Promise<{ result: Tally; stuckAt: number | null }> {
     if (from >= end) return { result: EMPTY_TALLY, stuckAt: null }
@@ -156,17 +150,7 @@ export class Explorer {
       new SharedArrayBuffer(Float64Array.BYTES_PER_ELEMENT),
     )
     currentSeed[0] = NOT_STARTED
-    const { code, generatorOptions, keepGoing, schedule, isReplay = false } = search
-    const batch: Batch = {
-      code,
-      from,
-      count: end - from,
-      generatorOptions,
-      keepGoing,
-      isReplay,
-      at: currentSeed,
-      ...(schedule && { schedule }),
-    }
+    const batch: Batch = { ...search, from, count: end - from, at: currentSeed }
     const controller = new AbortController()
     const { seconds, megabytes } = this.limits
     const stopWatching = watchForStall(currentSeed, seconds * 1000, (stall) =>
@@ -192,7 +176,7 @@ export class Explorer {
       const violation = { invariant: TERMINATION_INVARIANT, message, atMs: 0 }
       const found = [{ seed: stuckAt, violation, ...(wasIdle && { wasIdle }) }]
       // With `keepGoing`, the batch's earlier seeds are rerun and counted then.
-      const seeds = keepGoing ? 1 : stuckAt - from + 1
+      const seeds = search.keepGoing ? 1 : stuckAt - from + 1
       return { result: { ...EMPTY_TALLY, seeds, found }, stuckAt }
     } finally {
       stopWatching()
@@ -210,15 +194,6 @@ const EMPTY_TALLY: Tally = {
   events: 0,
   found: [],
   reached: {},
-}
-
-/** Placeholder options for running an existing schedule. */
-const UNUSED_OPTIONS: GeneratorOptions = {
-  durationMs: 0,
-  servers: null,
-  kinds: [],
-  hasCommands: false,
-  toleratesSlowness: false,
 }
 
 /** Merges the results of several shards. */

@@ -129,10 +129,11 @@ function withModelCheckOptions(command: Command): Command {
         'with --model-check: start from this state',
       ),
     )
-    .addOption(
-      new Option('--limit <s>', 'with --model-check: time limit in seconds')
-        .default(DEFAULT_LIMIT_S)
-        .argParser(integerOption(1)),
+    .option(
+      '--limit <s>',
+      'with --model-check: time limit in seconds',
+      integerOption(1),
+      DEFAULT_LIMIT_S,
     )
 }
 
@@ -152,20 +153,13 @@ const SEED_OPTIONS = [
 export function withSearchOptions(command: Command, defaultSeeds: number): Command {
   const kinds = FAULT_KINDS.join(', ')
   return command
-    .addOption(
-      new Option('--seeds <n>', 'number of seeds to run')
-        .default(defaultSeeds)
-        .argParser(integerOption(1)),
-    )
-    .addOption(
-      new Option('--from <seed>', 'the first seed')
-        .default(1)
-        .argParser(integerOption(0)),
-    )
-    .addOption(
-      new Option('--duration <s>', 'length of the fault phase, in simulated seconds')
-        .default(DEFAULT_DURATION_S)
-        .argParser(parseDuration),
+    .option('--seeds <n>', 'number of seeds to run', integerOption(1), defaultSeeds)
+    .option('--from <seed>', 'the first seed', integerOption(0), 1)
+    .option(
+      '--duration <s>',
+      'length of the fault phase, in simulated seconds',
+      parseDuration,
+      DEFAULT_DURATION_S,
     )
     .option(
       '--servers <n>',

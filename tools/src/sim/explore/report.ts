@@ -9,6 +9,7 @@ import { type FailingCase, saveCase } from './case.ts'
 import { describeSchedule, describeScheduleSize } from './describe.ts'
 import { hadToBeKilled, TERMINATION_INVARIANT } from './explorer.ts'
 import { loadPart } from './load.ts'
+import type { Violation } from './run.ts'
 import type { Schedule } from './schedule.ts'
 import { shrink } from './shrink.ts'
 import { caseFileName, logCase, writeTimeline } from './timeline.ts'
@@ -27,52 +28,18 @@ export interface ShowOptions {
   readonly open: boolean
 }
 
-/** Where a case and its timeline were written. */
-interface SavedFinding {
-  readonly shrunk: FailingCase
-  readonly tries: number
-  readonly file: string
-  readonly timeline: string
-  /** A diagram of the client history, if that caused the violation. */
-  readonly picture: string | null
-  /** The part's methods that were running when it threw, innermost first. */
-  readonly thrownIn: readonly string[]
-}
-
-/** Shrinks a case, saves it, and writes its timeline. */
-async function shrinkAndSave(finding: Finding, outDir: string): Promise<SavedFinding> {
-  const { code, replay, ...failingCase } = finding
-  const part = await loadPart(code)
-  const { schedule, violation, tries } = await shrink(
-    part,
-    failingCase.schedule,
-    failingCase.violation,
-  )
-  const shrunk = { ...failingCase, schedule, violation }
-  const name = caseFileName(failingCase)
-  return {
-    shrunk,
-    tries,
-    ...(await saveWithTimeline(part, shrunk, replay, name, outDir)),
-  }
-}
-
-/** Saves a case, and writes its timeline. */
+/** Saves a case, and writes its timeline and any diagram of its client history. */
 async function saveWithTimeline(
   part: Part,
   failingCase: FailingCase,
   replayCommand: string,
-  name: string,
   outDir: string,
-): Promise<Pick<SavedFinding, 'file' | 'timeline' | 'picture' | 'thrownIn'>> {
-  const file = join(outDir, `${name}.json`)
+) {
+  const base = join(outDir, caseFileName(failingCase))
+  const [file, log] = [`${base}.json`, `${base}.log`]
   await saveCase(file, failingCase)
-  const log = join(outDir, `${name}.log`)
   const { picture, stack = '' } = await logCase(part, failingCase, log, replayCommand)
-  const timeline = await writeTimeline(log, outDir)
-  const frames = stack.matchAll(/^ +at (?:\w+\.)?(#?\w+) \(/gm)
-  const thrownIn = [...new Set([...frames].map(([, method = '']) => method))]
-  return { file, timeline, picture, thrownIn }
+  return { file, timeline: await writeTimeline(log, outDir), picture, stack }
 }
 
 /** Prints a model checker counterexample, and opens its timeline. */
@@ -81,54 +48,60 @@ export async function showCounterexample(
   failingCase: FailingCase,
   { outDir, open }: ShowOptions,
 ): Promise<void> {
-  const { invariant, message, atMs } = failingCase.violation
   showSchedule(failingCase.schedule)
-  printLine(`  at ${formatMs(atMs)} ${message}`)
-  showDefinition(invariant)
+  showViolation(failingCase.violation)
   printLine('')
-  const name = caseFileName(failingCase)
-  const replayCommand = replayCaseCommand(join(outDir, `${name}.json`))
-  const { timeline } = await saveWithTimeline(
-    part,
-    failingCase,
-    replayCommand,
-    name,
-    outDir,
-  )
-  printVerbatim(`Replay: ${replayCommand}`)
-  printVerbatim(`Timeline: ${timeline}`)
-  if (open) await openPage(timeline)
+  const replay = replayCaseCommand(join(outDir, `${caseFileName(failingCase)}.json`))
+  const { timeline } = await saveWithTimeline(part, failingCase, replay, outDir)
+  printVerbatim(`Replay: ${replay}`)
+  await showTimeline(timeline, open)
 }
 
 /** Prints a finding, shrinks it, and opens its timeline if possible. */
 export async function showFinding(
-  { hasInfiniteLoop = false, ...finding }: Finding,
-  options: ShowOptions,
+  { hasInfiniteLoop = false, code, replay, ...failingCase }: Finding,
+  { outDir, open }: ShowOptions,
 ): Promise<void> {
-  const { violation, foundWithSeed, schedule, replay, part } = finding
+  const { violation, foundWithSeed, schedule } = failingCase
   const isHanging = hadToBeKilled({ violation, hasInfiniteLoop })
   const timeSuffix = isHanging ? '' : ` after ${formatMs(violation.atMs)}`
-  printLine(`\nSeed ${foundWithSeed} breaks ${part}${timeSuffix}:\n`)
+  printLine(`\nSeed ${foundWithSeed} breaks ${failingCase.part}${timeSuffix}:\n`)
   printLine(`  ${violation.message}`)
   showDefinition(violation.invariant)
   printLine('')
   printVerbatim(`Replay: ${replay}`)
   // Shrinking it or writing its log would hang too.
   if (isHanging) return
-  if (violation.invariant === TERMINATION_INVARIANT)
-    return showInfiniteLoop(finding, options)
-  const { shrunk, tries, file, ...saved } = await shrinkAndSave(finding, options.outDir)
+  const part = await loadPart(code)
+  if (violation.invariant === TERMINATION_INVARIANT) {
+    // Shrinking would run into the infinite loop many times.
+    const { timeline } = await saveWithTimeline(part, failingCase, replay, outDir)
+    return showTimeline(timeline, open)
+  }
+  const { tries, ...shrunk } = await shrink(part, schedule, violation)
+  const saved = await saveWithTimeline(
+    part,
+    { ...failingCase, ...shrunk },
+    replay,
+    outDir,
+  )
   printLine(`\nShrunk in ${tries} attempts from ${describeScheduleSize(schedule)}`)
   printLine(`to ${describeScheduleSize(shrunk.schedule)}:\n`)
   showSchedule(shrunk.schedule)
   const { message, atMs } = shrunk.violation
   printLine(`  at ${formatMs(atMs)} ${message}\n`)
-  if (saved.thrownIn.length > 0)
-    printLine(`Thrown in: ${saved.thrownIn.join(', called from ')}`)
-  printVerbatim(`Replay: ${replayCaseCommand(file)}`)
+  const thrownIn = methodsIn(saved.stack)
+  if (thrownIn.length > 0) printLine(`Thrown in: ${thrownIn.join(', called from ')}`)
+  printVerbatim(`Replay: ${replayCaseCommand(saved.file)}`)
   printVerbatim(`Timeline: ${saved.timeline}`)
   if (saved.picture) printVerbatim(`Client history: ${saved.picture}`)
-  if (options.open) await openPage(saved.picture ?? saved.timeline)
+  if (open) await openPage(saved.picture ?? saved.timeline)
+}
+
+/** The part's methods that were running when it threw, innermost first. */
+function methodsIn(stack: string): string[] {
+  const frames = stack.matchAll(/^ +at (?:\w+\.)?(#?\w+) \(/gm)
+  return [...new Set([...frames].map(([, method = '']) => method))]
 }
 
 /** The command that replays a saved case. npm runs it in the repository's root. */
@@ -139,17 +112,14 @@ export function replayCaseCommand(file: string): string {
   return `npm run explore -- --replay ${quoteArgument(slashed(path))}`
 }
 
-/** Opens the timeline up to an infinite loop. Shrinking would run into it many times. */
-async function showInfiniteLoop(
-  finding: Finding,
-  { outDir, open }: ShowOptions,
-): Promise<void> {
-  const { code, replay, ...failingCase } = finding
-  const name = caseFileName(failingCase)
-  const part = await loadPart(code)
-  const { timeline } = await saveWithTimeline(part, failingCase, replay, name, outDir)
-  printVerbatim(`Timeline: ${timeline}`)
-  if (open) await openPage(timeline)
+export async function showTimeline(url: string, open: boolean): Promise<void> {
+  printVerbatim(`Timeline: ${url}`)
+  if (open) await openPage(url)
+}
+
+export function showViolation({ invariant, message, atMs }: Violation): void {
+  printLine(`  at ${formatMs(atMs)} ${message}`)
+  showDefinition(invariant)
 }
 
 export function showSchedule(schedule: Schedule): void {

@@ -11,17 +11,18 @@ import type { GeneratorOptions, Schedule } from './schedule.ts'
 import { explainSetupError } from './setup-error.ts'
 import { reusingTempDirectories } from './wal-scenario.ts'
 
-/** A range of seeds for one worker to run. */
-export interface Batch {
+/** What to run: the schedule that each seed generates, or one that is given. */
+export type Task = {
   /** The compiled part. */
   readonly code: string
+  readonly keepGoing: boolean
+  readonly isReplay?: boolean
+} & ({ readonly generatorOptions: GeneratorOptions } | { readonly schedule: Schedule })
+
+/** A range of seeds for one worker to run. */
+export type Batch = Task & {
   readonly from: number
   readonly count: number
-  readonly generatorOptions: GeneratorOptions
-  readonly keepGoing: boolean
-  /** If set, runs this instead of generating a schedule from the seed. */
-  readonly schedule?: Schedule
-  readonly isReplay?: boolean
   /** The worker writes its current seed here. */
   readonly at: Float64Array
 }
@@ -87,7 +88,9 @@ async function runSeeds(batch: Batch): Promise<Tally> {
     const seed = batch.from + seeds
     batch.at[0] = seed
     const schedule =
-      batch.schedule ?? generateSchedule(seed, batch.generatorOptions, part)
+      'schedule' in batch
+        ? batch.schedule
+        : generateSchedule(seed, batch.generatorOptions, part)
     const abortsBefore = countAborts()
     const outcome = await runSchedule(part, schedule)
     seeds += 1

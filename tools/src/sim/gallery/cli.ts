@@ -176,9 +176,10 @@ async function runOne(
   } else {
     printBug(bug)
     if (finding) {
-      await printShortestRun(bug, resolve(options.outDir))
+      const outDir = resolve(options.outDir)
+      await printShortestRun(bug.name, finding.code, outDir)
       // The run that opens in the browser comes last, so that it stays on the screen.
-      await showFinding(finding, { outDir: resolve(options.outDir), open: options.open })
+      await showFinding(finding, { outDir, open: options.open })
     } else {
       printLine(`\nNot found in ${row.seeds} seeds.`)
     }
@@ -187,14 +188,18 @@ async function runOne(
 }
 
 /** The explorer's run is one of many, so also show the shortest known one, if any. */
-async function printShortestRun({ name }: GalleryBug, outDir: string): Promise<void> {
+async function printShortestRun(
+  name: string,
+  code: string,
+  outDir: string,
+): Promise<void> {
   const shortest = readShortestCases()[name]
   if (!shortest) return
   printLine(
     `\nThe shortest known run, with ${describeScheduleSize(shortest.schedule)}:\n`,
   )
   await showCounterexample(
-    await loadPart(await compileWithBug(findGalleryBug(name))),
+    await loadPart(code),
     { ...shortest, mistake: name },
     { outDir, open: false },
   )
@@ -231,15 +236,9 @@ async function searchForBug(
   const options = { ...baseOptions, ...(lease && { lease }) }
   const code = await compileWithBug(bug)
   const part = await loadPart(code)
-  const scheduleOptions = generatorOptionsFor(part, options)
+  const generatorOptions = generatorOptionsFor(part, options)
   const { from, seeds } = options
-  const search = {
-    code,
-    from,
-    seeds,
-    generatorOptions: scheduleOptions,
-    keepGoing: false,
-  }
+  const search = { code, from, seeds, generatorOptions, keepGoing: false }
   const progress = await showSearchProgress(name, seeds)
   const tally = await explorer
     .search(search, (soFar) => progress.update(soFar.seeds))
@@ -257,7 +256,7 @@ async function searchForBug(
       code,
       foundWithSeed: seed,
       violation,
-      schedule: generateSchedule(seed, scheduleOptions, part),
+      schedule: generateSchedule(seed, generatorOptions, part),
       replay: `npm run gallery -- run ${name} --from ${seed}${formatSeedFlags(options)}`,
     },
   }
