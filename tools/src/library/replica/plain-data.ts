@@ -3,6 +3,7 @@
  * a subclass of Map loses its methods, and a getter becomes a constant.
  */
 import { inspect } from 'node:util'
+import { clip } from '../../base/testlog/text.ts'
 
 /** Decoding is recursive, so a deeper value might be written but never read back. */
 const MAX_DEPTH = 1_000
@@ -18,10 +19,6 @@ export function show(value: unknown, maxLength = MAX_SHOWN_LENGTH): string {
     inspect(value, { depth: 4, compact: true, breakLength: Infinity }),
     maxLength,
   )
-}
-
-function clip(text: string, maxLength = MAX_SHOWN_LENGTH): string {
-  return text.length > maxLength ? `${text.slice(0, maxLength)}…` : text
 }
 
 /** Unlike `instanceof`, this works across the realms that some test runners create. */
@@ -59,7 +56,7 @@ export function findUnstorable(
 ): string | null {
   const problem = search(value, seen, 0)
   if (!problem) return null
-  const where = clip(name + problem.path)
+  const where = clip(name + problem.path, MAX_SHOWN_LENGTH)
   return `${where} is ${problem.what}, which can't be stored; use plain data`
 }
 

@@ -4,11 +4,6 @@ import { coverageGoal } from './coverage.ts'
 import type { InvariantObserver, ObservedServer } from './invariants/invariant.ts'
 import type { Part } from './part.ts'
 
-interface CoverageObserver {
-  readonly name: string
-  watch(servers: ReadonlyMap<number, ObservedServer>): InvariantObserver
-}
-
 const hasLog = (part: Part) => part.submit !== undefined
 const hasSnapshots = (part: Part) => 'InstallSnapshot' in part.rpcs
 
@@ -40,79 +35,43 @@ const coverDeposedWhileSending = coverageGoal(
   hasSnapshots,
 )
 
-/**
- * A split vote: a term had several candidates, and one of them starts a new election.
- */
-const splitVoteObserver: CoverageObserver = {
-  name: 'split votes',
-  watch() {
-    const candidateCounts = new Map<number, number>()
-    return {
-      changed({ now: { role, term }, before }) {
-        if (role !== 'Candidate' || term === before.term) return undefined
-        const candidateCount =
-          before.role === 'Candidate' ? candidateCounts.get(before.term) : 0
-        if ((candidateCount ?? 0) > 1) coverSplitVote()
-        candidateCounts.set(term, (candidateCounts.get(term) ?? 0) + 1)
-        return undefined
-      },
-    }
-  },
-}
+export const COVERAGE_OBSERVERS = [{ name: 'coverage', watch: watchCoverage }]
 
-const roleObserver: CoverageObserver = {
-  name: 'roles',
-  watch: () => ({
-    changed({ now, before }) {
-      if (now.role !== 'Follower' || now.role === before.role) return undefined
-      if (before.role === 'Candidate' && now.term === before.term) coverCandidateYields()
-      if (before.role === 'Leader' && before.lastIndex > before.commitIndex)
-        coverLeaderDeposed()
-      return undefined
+function watchCoverage(): InvariantObserver {
+  const candidateCounts = new Map<number, number>()
+  return {
+    changed(server): undefined {
+      const { role, term } = server.now
+      const { before } = server
+      if (role === 'Follower') noteFollower(server)
+      if (role !== 'Candidate' || term === before.term) return
+      // A split vote: a term had several candidates, and one of them starts a new election.
+      if (before.role === 'Candidate' && (candidateCounts.get(before.term) ?? 0) > 1)
+        coverSplitVote()
+      candidateCounts.set(term, (candidateCounts.get(term) ?? 0) + 1)
     },
-  }),
-}
-
-const logObserver: CoverageObserver = {
-  name: 'logs',
-  watch: () => ({
-    removed({ before }, index) {
+    removed({ before }, index): undefined {
       const firstTerm = before.entryAt(index)?.term
       if (before.entryAt(before.lastIndex)?.term !== firstTerm) coverMultiTermOverwrite()
-      return undefined
     },
-    committed({ now }, index, { term }) {
+    committed({ now }, index, { term }): undefined {
       const lastCommitted = now.entryAt(now.commitIndex)
       const isLeader = now.role === 'Leader' && lastCommitted?.term === now.term
       if (isLeader && term < now.term && index < now.commitIndex) coverIndirectCommit()
-      return undefined
     },
-  }),
-}
-
-const snapshotObserver: CoverageObserver = {
-  name: 'snapshots',
-  watch: () => ({
-    changed({ now, before }) {
-      if (before.role !== 'Leader' || now.role !== 'Follower') return undefined
-      if (before.snapshots?.isSending) coverDeposedWhileSending()
-      return undefined
-    },
-    advanced({ now }) {
+    advanced({ now }): undefined {
       if (now.snapshots?.isTaking && now.snapshots.isArriving)
         coverSnapshotDuringInstall()
-      return undefined
     },
-    applied({ now }) {
+    applied({ now }): undefined {
       if (now.snapshots?.isArriving) coverApplyDuringInstall()
-      return undefined
     },
-  }),
+  }
 }
 
-export const COVERAGE_OBSERVERS: readonly CoverageObserver[] = [
-  splitVoteObserver,
-  roleObserver,
-  logObserver,
-  snapshotObserver,
-]
+function noteFollower({ now, before }: ObservedServer): void {
+  if (before.role === 'Candidate' && now.term === before.term) coverCandidateYields()
+  if (before.role !== 'Leader') return
+  if (before.lastIndex > before.commitIndex) coverLeaderDeposed()
+  if (before.snapshots?.isSending) coverDeposedWhileSending()
+}

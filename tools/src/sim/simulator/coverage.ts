@@ -10,10 +10,9 @@ interface CoverageGoal {
  * All goals by name. The map is global to the thread, because each compiled part bundles
  * its own copy of this module and must share goals with the simulator.
  */
-const goals: Map<string, CoverageGoal> = threadGlobal(
-  Symbol.for('raft marks'),
-  () => new Map(),
-)
+const GOALS_KEY = Symbol.for('raft marks')
+const goals: Map<string, CoverageGoal> = Reflect.get(globalThis, GOALS_KEY) ?? new Map()
+Reflect.set(globalThis, GOALS_KEY, goals)
 
 /**
  * Declares a coverage goal. Its name is a key in JSON reports and shard files, so it
@@ -40,11 +39,4 @@ export function takeCoverage(part: Part): Record<string, number> {
     goal.count = 0
   }
   return counts
-}
-
-function threadGlobal<T>(key: symbol, create: () => T): T {
-  const globals = globalThis as unknown as Record<symbol, T | undefined>
-  const value = globals[key] ?? create()
-  globals[key] = value
-  return value
 }

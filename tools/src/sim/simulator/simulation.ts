@@ -193,7 +193,10 @@ export class Simulation<S extends Server = Server> {
 
   /** Created on first use, so that a `watch` that throws fails the run like any hook. */
   private get checker(): InvariantChecker {
-    this.currentChecker ??= this.createChecker()
+    this.currentChecker ??= new InvariantChecker([
+      ...this.invariants(),
+      ...COVERAGE_OBSERVERS,
+    ])
     return this.currentChecker
   }
 
@@ -580,15 +583,18 @@ export class Simulation<S extends Server = Server> {
   }
 
   private node(id: number): NetworkNode {
-    const node = this.servers[id] ?? this.clients[id - FIRST_CLIENT_ID]
-    if (node) return node
-    throw unknownServerError(id, this.ids)
+    return this.servers[id] ?? this.clients[id - FIRST_CLIENT_ID] ?? this.rejectId(id)
   }
 
   private serverNode(id: number): ServerNode<S> {
-    const node = this.servers[id]
-    if (node) return node
-    throw unknownServerError(id, this.ids)
+    return this.servers[id] ?? this.rejectId(id)
+  }
+
+  private rejectId(id: unknown): never {
+    const idText = typeof id === 'number' ? id : JSON.stringify(id)
+    throw new RangeError(
+      `there is no server ${idText} in this cluster; the IDs are ${this.ids.join(', ')}`,
+    )
   }
 
   /** Catches up on an event that an error has interrupted. */
@@ -600,10 +606,6 @@ export class Simulation<S extends Server = Server> {
     } catch {
       // The error may have left a server unreadable, and must not be masked.
     }
-  }
-
-  private createChecker(): InvariantChecker {
-    return new InvariantChecker([...this.invariants(), ...COVERAGE_OBSERVERS])
   }
 
   /** Leaves out the invariants that have nothing to check in this part. */
@@ -647,7 +649,7 @@ export class Simulation<S extends Server = Server> {
   mustHave(...ids: readonly number[]): void {
     for (const id of ids) {
       // An array would accept '1', which then matches no message's address.
-      if (typeof id !== 'number') throw unknownServerError(id, this.ids)
+      if (typeof id !== 'number') this.rejectId(id)
       this.node(id)
     }
   }
@@ -725,11 +727,4 @@ export class Simulation<S extends Server = Server> {
   private createPeer(from: number, to: number): object {
     return new (getPeerClass(this.part.rpcs))(this.router, from, to)
   }
-}
-
-function unknownServerError(id: unknown, ids: readonly number[]): RangeError {
-  const idText = typeof id === 'number' ? id : JSON.stringify(id)
-  return new RangeError(
-    `there is no server ${idText} in this cluster; the IDs are ${ids.join(', ')}`,
-  )
 }

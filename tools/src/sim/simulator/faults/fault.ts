@@ -76,6 +76,10 @@ interface Button<Action extends string> {
   readonly text: string
 }
 
+export interface ServerTarget {
+  readonly server: number
+}
+
 /** A fault's targets, without its severity. */
 export type FaultLocation<F> = Pick<F, Extract<keyof F, 'server' | 'from' | 'to'>>
 

@@ -2,12 +2,17 @@
  * Membership changes and leadership transfers, scheduled like faults so they overlap.
  */
 import type { Part } from '../part.ts'
-import type { FaultKind } from './fault.ts'
+import type { FaultKind, ServerTarget } from './fault.ts'
 
 /** No servers are added beyond this cluster size. */
 const MAX_SERVERS = 9
 
-const hasMembership = (part: Part) => part.members !== undefined
+const OPERATOR_REQUEST = {
+  drawn: 'apart',
+  appliesTo: (part: Part) => part.members !== undefined,
+  endsByItself: true,
+  end() {},
+} as const
 
 interface JoiningServer {
   /**
@@ -17,8 +22,7 @@ interface JoiningServer {
 }
 
 export const addServer: FaultKind<JoiningServer> = {
-  drawn: 'apart',
-  appliesTo: hasMembership,
+  ...OPERATOR_REQUEST,
   chance: 0.4,
   fields: { server: 'server?' },
   draw: (sampler) => (sampler.random() < 0.25 ? { server: sampler.server(0.4) } : {}),
@@ -33,21 +37,14 @@ export const addServer: FaultKind<JoiningServer> = {
     }
     simulation.operator.requestChange({ add: server })
   },
-  endsByItself: true,
-  end() {},
   sentence: ({ server }, serverName) =>
     server === undefined
       ? 'the operator asks to add a new server'
       : `the operator asks to add ${serverName(server)}`,
 }
 
-interface ServerTarget {
-  readonly server: number
-}
-
 export const removeServer: FaultKind<ServerTarget> = {
-  drawn: 'apart',
-  appliesTo: hasMembership,
+  ...OPERATOR_REQUEST,
   chance: 0.4,
   fields: { server: 'server' },
   draw: (sampler) => ({ server: sampler.server(0.4) }),
@@ -56,15 +53,12 @@ export const removeServer: FaultKind<ServerTarget> = {
     simulation.fault({ kind: 'remove-server', peer: server, over: true }, text)
     simulation.operator.requestChange({ remove: server })
   },
-  endsByItself: true,
-  end() {},
   sentence: ({ server }, serverName) =>
     `the operator asks to remove ${serverName(server)}`,
 }
 
 export const transfer: FaultKind<ServerTarget> = {
-  drawn: 'apart',
-  appliesTo: hasMembership,
+  ...OPERATOR_REQUEST,
   chance: 0.3,
   fields: { server: 'server' },
   draw: (sampler) => ({ server: sampler.server(0) }),
@@ -73,8 +67,6 @@ export const transfer: FaultKind<ServerTarget> = {
     simulation.fault({ kind: 'transfer', peer: server, over: true }, text)
     simulation.operator.transferLeadership(server)
   },
-  endsByItself: true,
-  end() {},
   sentence: ({ server }, serverName) =>
     `the operator asks to transfer leadership to ${serverName(server)}`,
 }

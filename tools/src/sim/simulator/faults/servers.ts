@@ -2,11 +2,7 @@
 import { describeRate } from '../../../base/testlog/command.ts'
 import type { CrashTrigger } from '../crash-triggers.ts'
 import type { Simulation } from '../simulation.ts'
-import type { FaultKind } from './fault.ts'
-
-interface ServerTarget {
-  readonly server: number
-}
+import type { FaultKind, ServerTarget } from './fault.ts'
 
 type Crash = ServerTarget & {
   /** Immediately by default. */
@@ -80,17 +76,11 @@ export const pause: FaultKind<ServerTarget, 'pause' | 'resume'> = {
   canBegin: (simulation, { server }) => simulation.machine(server).isUp,
   begin(simulation, { server }) {
     simulation.machine(server).pause()
-    simulation.fault(
-      { kind: 'pause', peer: server },
-      `${simulation.nameOf(server)} is paused`,
-    )
+    logFault(simulation, 'pause', server, 'is paused')
   },
   endsWithCrash: true,
   end(simulation, { server }) {
-    simulation.fault(
-      { kind: 'resume', peer: server },
-      `${simulation.nameOf(server)} resumes`,
-    )
+    logFault(simulation, 'resume', server, 'resumes')
     simulation.machine(server).resume()
   },
   canEnd: (simulation, { server }) => simulation.machine(server).isPaused,
@@ -110,15 +100,11 @@ export const disconnect: FaultKind<ServerTarget, 'disconnect' | 'reconnect'> = {
   canBegin: (simulation, { server }) => simulation.network.isConnected(server),
   begin(simulation, { server }) {
     simulation.network.disconnect(server)
-    simulation.fault(
-      { kind: 'disconnect', peer: server },
-      `${simulation.nameOf(server)} is disconnected`,
-    )
+    logFault(simulation, 'disconnect', server, 'is disconnected')
   },
   end(simulation, { server }) {
     simulation.network.reconnect(server)
-    const text = `${simulation.nameOf(server)} is reconnected`
-    simulation.fault({ kind: 'reconnect', peer: server }, text)
+    logFault(simulation, 'reconnect', server, 'is reconnected')
   },
   canEnd: (simulation, { server }) => !simulation.network.isConnected(server),
   sentence: ({ server }, serverName) => `${serverName(server)} is disconnected`,
@@ -127,6 +113,15 @@ export const disconnect: FaultKind<ServerTarget, 'disconnect' | 'reconnect'> = {
     end: { word: 'reconnect', text: 'Reconnect' },
     at: (server) => ({ server }),
   },
+}
+
+function logFault(
+  simulation: Simulation,
+  kind: string,
+  peer: number,
+  what: string,
+): void {
+  simulation.fault({ kind, peer }, `${simulation.nameOf(peer)} ${what}`)
 }
 
 /** The range of clock rates that still meets the paper's timing requirement (§5.6). */
