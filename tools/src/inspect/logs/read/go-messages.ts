@@ -7,7 +7,6 @@ export interface ParsedGoLine {
   readonly role?: Role
   readonly term?: number
   readonly commitIndex?: number
-  readonly votedFor?: number
   readonly message?: ParsedGoRpc
   /** The server's whole log, if the line contains it; Go counts from 0. */
   readonly entries?: readonly LoggedEntry[]

@@ -60,10 +60,6 @@ export class LogStream {
     return this.detector.format !== undefined
   }
 
-  get isDetected(): boolean {
-    return this.reader !== undefined
-  }
-
   /** Whether the lines so far are those of a program that may print anything. */
   get isFreeForm(): boolean {
     return this.isRecognized && !this.detector.isSpecific

@@ -31,8 +31,6 @@ export class ServerIndex {
   }
 }
 
-const DEFAULT_SERVER_INDEX = new ServerIndex()
-
 function encodeFact(term: number, kind: number, server = 0, voter = 0): Fact {
   return (
     (((term % TERM_RANGE) * 4 + kind) * SERVER_RANGE + server) * SERVER_RANGE + voter
@@ -59,7 +57,7 @@ export class DependencyScanner {
   private role: string | undefined
   private votedFor: string | undefined
 
-  constructor(server: string, serverIndex = DEFAULT_SERVER_INDEX) {
+  constructor(server: string, serverIndex: ServerIndex) {
     this.serverIndex = serverIndex
     this.self = serverIndex.of(server)
     this.server = server

@@ -7,8 +7,8 @@ import type { LogFormat } from './format.ts'
 import { PROSE_NOTE, ProseReader } from './prose.ts'
 import { ROLE_WORD, statedRole } from './stated-role.ts'
 import { TEST_BANNER, TestFraming } from './test-framing.ts'
-import { CLOCK, DAY, ZONE } from './timestamp.ts'
-import { type Timestamp, toRecord, toTime } from './values.ts'
+import { CLOCK, DAY, type Timestamp, ZONE } from './timestamp.ts'
+import { toRecord, toTime } from './values.ts'
 
 type TimeFormat = readonly [RegExp, (time: string) => Timestamp | undefined]
 

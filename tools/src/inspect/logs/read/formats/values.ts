@@ -4,8 +4,6 @@ import { isCount } from '../ndjson.ts'
 import type { LogRecord } from './format.ts'
 import { parseTimestamp, type Timestamp } from './timestamp.ts'
 
-export type { Timestamp }
-
 /** A record under construction. */
 export type DraftRecord = {
   -readonly [Name in keyof LogRecord]?: LogRecord[Name] | undefined
