@@ -2,7 +2,6 @@
 
 import fc from 'fast-check'
 import { describe, expect, test, vi } from 'vitest'
-import { checkLinearizability } from '../../../src/inspect/histories/check.ts'
 import type {
   Condition,
   History,
@@ -18,8 +17,7 @@ import {
 } from '../../../src/inspect/histories/model.ts'
 import { seeded } from '../../../src/sim/harness/seeded.ts'
 import { testAtSizes } from '../../support/sizes.ts'
-
-const LIMITS = { deadline: Number.POSITIVE_INFINITY, maxSteps: 100_000 }
+import { check } from './verdict.ts'
 
 type OperationSpec = Partial<Operation> & { at: readonly [number, number | null] }
 
@@ -44,16 +42,10 @@ function buildHistory(specs: readonly OperationSpec[]): History {
 }
 
 function verdictOf(specs: readonly OperationSpec[]): string {
-  const options = { model: 'kv', limits: LIMITS } as const
-  const splitVerdict = checkLinearizability(buildHistory(specs), {
-    ...options,
-    split: true,
-  }).verdict
+  const { verdict } = check(buildHistory(specs))
   // Checking all keys together must give the same verdict.
-  expect(
-    checkLinearizability(buildHistory(specs), { ...options, split: false }).verdict,
-  ).toBe(splitVerdict)
-  return splitVerdict
+  expect(check(buildHistory(specs), { split: false }).verdict).toBe(verdict)
+  return verdict
 }
 
 const put = (
@@ -78,6 +70,19 @@ const get = (
   at,
   f: 'get',
   response: { value, version },
+})
+const list = (at: OperationSpec['at'], ...pairs: unknown[][]): OperationSpec => ({
+  at,
+  f: 'list',
+  key: '',
+  response: { value: pairs },
+})
+const stale = (
+  spec: OperationSpec,
+  incarnation: string | null = 'server 0',
+): StaleRead => ({
+  ...(buildHistory([spec]).operations[0] as Operation),
+  incarnation,
 })
 const onlyIf = (condition: Condition, spec: OperationSpec): OperationSpec => ({
   ...spec,
@@ -164,15 +169,10 @@ test('keys are independent unless a list spans them', () => {
   const specs: OperationSpec[] = [
     { ...put([1, 2], 'a'), key: 'x' },
     { ...put([3, 4], 'b'), key: 'y' },
-    { at: [5, 6], f: 'list', key: '', response: { value: [['y', 'b']] } },
+    list([5, 6], ['y', 'b']),
   ]
-  const options = { model: 'kv', split: true, limits: LIMITS } as const
-  expect(checkLinearizability(buildHistory(specs), options).verdict).toBe(
-    'not linearizable',
-  )
-  expect(checkLinearizability(buildHistory(specs.slice(0, 2)), options).verdict).toBe(
-    'linearizable',
-  )
+  expect(check(buildHistory(specs)).verdict).toBe('not linearizable')
+  expect(check(buildHistory(specs.slice(0, 2))).verdict).toBe('linearizable')
 })
 
 describe('a stale read', () => {
@@ -184,27 +184,10 @@ describe('a stale read', () => {
     { at: [7, 8], f: 'delete', response: { version: 8, previous: 'b' } } as const,
     append([9, null], 'd'),
   ]
-  const stale = (
-    spec: OperationSpec,
-    incarnation: string | null = 'server 0',
-  ): StaleRead => ({
-    ...(buildHistory([spec]).operations[0] as Operation),
-    incarnation,
-  })
-  const list = (at: OperationSpec['at'], value: unknown): OperationSpec => ({
-    at,
-    f: 'list',
-    key: '',
-    response: { value },
-  })
 
   function classify(staleReads: readonly StaleRead[]): string {
     const history = { ...buildHistory(writes), staleReads }
-    const { fault, verdict } = checkLinearizability(history, {
-      model: 'kv',
-      split: true,
-      limits: LIMITS,
-    })
+    const { fault, verdict } = check(history)
     expect(fault === null).toBe(verdict === 'linearizable')
     if (!fault) return 'valid'
     expect(fault.rule).toBe('Stale Reads')
@@ -232,20 +215,7 @@ describe('a stale read', () => {
       [stale(get([10, 13], 'b', 5)), stale(get([11, 12], 'a', 2))],
     ],
     ['sees a pending write', [stale(get([10, 11], 'd', 10))]],
-    [
-      'lists a consistent snapshot',
-      [
-        stale(
-          list(
-            [10, 11],
-            [
-              ['x', 'a'],
-              ['y', 'c'],
-            ],
-          ),
-        ),
-      ],
-    ],
+    ['lists a consistent snapshot', [stale(list([10, 11], ['x', 'a'], ['y', 'c']))]],
   ])('is valid when it %s', (_, reads) => expect(classify(reads)).toBe('valid'))
 
   test.each<[string, StaleRead[]]>([
@@ -253,7 +223,7 @@ describe('a stale read', () => {
     ['a version that never existed', [stale(get([10, 11], 'a', 4))]],
     ['a future write', [stale(get([2.5, 2.6], 'b', 5))]],
     ['a pending write that has not been invoked yet', [stale(get([8.5, 8.6], 'd', 10))]],
-    ['a list that mixes two points in time', [stale(list([10, 11], [['x', 'b']]))]],
+    ['a list that mixes two points in time', [stale(list([10, 11], ['x', 'b']))]],
   ])('is invalid when it returns %s', (_, reads) =>
     expect(classify(reads)).toBe('impossible'),
   )
@@ -274,18 +244,7 @@ describe('a stale read', () => {
     ],
     [
       'that was a list',
-      [
-        stale(
-          list(
-            [10, 11],
-            [
-              ['x', 'b'],
-              ['y', 'c'],
-            ],
-          ),
-        ),
-        stale(get([12, 13], 'a', 2)),
-      ],
+      [stale(list([10, 11], ['x', 'b'], ['y', 'c'])), stale(get([12, 13], 'a', 2))],
     ],
   ])('is invalid when it lags behind the server’s earlier read %s', (_, reads) =>
     expect(classify(reads)).toBe('non-monotonic'),
@@ -297,27 +256,6 @@ describe('versions', () => {
     put(at, 'a', { version })
   const mismatch = (at: OperationSpec['at'], version: number | null): OperationSpec =>
     onlyIf({ version: 7 }, put(at, 'b', { held: false, version }))
-  const list = (at: OperationSpec['at'], version: number): OperationSpec => ({
-    at,
-    f: 'list',
-    key: '',
-    response: { value: [['x', 'a', version]] },
-  })
-  const listBoth = (
-    at: OperationSpec['at'],
-    versionX: number,
-    versionY: number,
-  ): OperationSpec => ({
-    at,
-    f: 'list',
-    key: '',
-    response: {
-      value: [
-        ['x', 'a', versionX],
-        ['y', 'a', versionY],
-      ],
-    },
-  })
   const absent: OperationSpec = { ...mismatch([5, 6], null), key: 'y' }
 
   test.each<[string, OperationSpec[]]>([
@@ -334,10 +272,10 @@ describe('versions', () => {
       [putAtVersion(1, [1, 2]), mismatch([3, 4], 1)],
     ],
     ['are null for a missing key', [putAtVersion(1, [1, 2]), absent]],
-    ['are reported by a list', [putAtVersion(1, [1, 2]), list([3, 4], 1)]],
+    ['are reported by a list', [putAtVersion(1, [1, 2]), list([3, 4], ['x', 'a', 1])]],
     [
       'are revealed by a list for a pending write',
-      [put([1, null], 'a'), list([3, 4], 1)],
+      [put([1, null], 'a'), list([3, 4], ['x', 'a', 1])],
     ],
   ])('are valid when they %s', (_, specs) =>
     expect(verdictOf(specs)).toBe('linearizable'),
@@ -371,7 +309,7 @@ describe('versions', () => {
     ],
     [
       'a list reports the same one for two keys',
-      [put([1, null], 'a'), listBoth([3, 4], 9, 9)],
+      [put([1, null], 'a'), list([3, 4], ['x', 'a', 9], ['y', 'a', 9])],
     ],
     [
       'pending writes to two keys share one',
@@ -415,10 +353,13 @@ describe('versions', () => {
       [putAtVersion(1, [1, 2]), mismatch([3, 4], null)],
     ],
     ['a missing key is reported to have one', [mismatch([3, 4], 1)]],
-    ['a list disagrees with the write', [putAtVersion(1, [1, 2]), list([3, 4], 2)]],
+    [
+      'a list disagrees with the write',
+      [putAtVersion(1, [1, 2]), list([3, 4], ['x', 'a', 2])],
+    ],
     [
       'a list disagrees with a get',
-      [put([1, null], 'a'), get([3, 4], 'a', 2), list([5, 6], 3)],
+      [put([1, null], 'a'), get([3, 4], 'a', 2), list([5, 6], ['x', 'a', 3])],
     ],
   ])('are invalid when %s', (_, specs) =>
     expect(verdictOf(specs)).toBe('not linearizable'),
@@ -432,25 +373,14 @@ test('a failed condition reveals nothing about the value', () => {
   )
   const history = {
     ...buildHistory([put([1, null], 'a'), append([2, null], 'd'), mismatch]),
-    staleReads: [
-      {
-        ...(buildHistory([get([5, 6], 'a', 1)]).operations[0] as Operation),
-        incarnation: null,
-      },
-    ],
+    staleReads: [stale(get([5, 6], 'a', 1), null)],
   }
-  const { verdict } = checkLinearizability(history, {
-    model: 'kv',
-    split: true,
-    limits: LIMITS,
-  })
-  expect(verdict).toBe('linearizable')
+  expect(check(history).verdict).toBe('linearizable')
 })
 
 test('a violation reports the longest valid order and the blocked operation', () => {
   const specs = [put([1, 2], 'a'), put([3, 4], 'b'), get([5, 6], 'a'), get([7, 8], 'b')]
-  const options = { model: 'kv', split: true, limits: LIMITS } as const
-  const result = checkLinearizability(buildHistory(specs), options)
+  const result = check(buildHistory(specs))
   expect(result.longest).toEqual([0, 1])
   expect(result.stuckAt).toEqual([2])
   expect(result.key).toBe('x')
@@ -466,32 +396,12 @@ const intractable = (count: number): OperationSpec[] => [
 
 test('the verdict is unknown when the search runs out of memory or time', () => {
   const history = buildHistory(intractable(12))
-  const options = { model: 'kv', split: true } as const
-  const memoryLimits = { deadline: Number.POSITIVE_INFINITY, maxSteps: 100 }
-  expect(
-    checkLinearizability(history, { ...options, limits: memoryLimits }),
-  ).toMatchObject({
-    verdict: 'unknown',
-    reason: 'memory',
-  })
-  const timeLimits = { deadline: performance.now() - 1, maxSteps: 1_000_000 }
-  expect(
-    checkLinearizability(history, { ...options, limits: timeLimits }),
-  ).toMatchObject({
-    verdict: 'unknown',
-    reason: 'time',
-  })
-  const stale = {
-    ...(buildHistory([get([1, 2], null)]).operations[0] as Operation),
-    incarnation: null,
-  }
-  const onlyStale = { ...buildHistory([]), staleReads: [stale] }
-  expect(
-    checkLinearizability(onlyStale, { ...options, limits: timeLimits }),
-  ).toMatchObject({
-    verdict: 'unknown',
-    reason: 'time',
-  })
+  const unknown = (reason: string) => ({ verdict: 'unknown', reason })
+  expect(check(history, { maxSteps: 100 })).toMatchObject(unknown('memory'))
+  const tooLate = { deadline: performance.now() - 1, maxSteps: 1_000_000 }
+  expect(check(history, tooLate)).toMatchObject(unknown('time'))
+  const onlyStale = { ...buildHistory([]), staleReads: [stale(get([1, 2], null), null)] }
+  expect(check(onlyStale, tooLate)).toMatchObject(unknown('time'))
 })
 
 test('an intractable key does not hide a violation in another', () => {
@@ -504,8 +414,7 @@ test('an intractable key does not hide a violation in another', () => {
     ...intractable(40),
     ...violating.map((spec) => ({ ...spec, key: 'wrong' })),
   ])
-  const limits = { deadline: 1000, maxSteps: 16_000_000 }
-  const result = checkLinearizability(history, { model: 'kv', split: true, limits })
+  const result = check(history, { deadline: 1000, maxSteps: 16_000_000 })
   expect(result).toMatchObject({ verdict: 'not linearizable', key: 'wrong' })
   // The deadline was not reached.
   expect(now).toBeLessThan(500)
@@ -613,11 +522,9 @@ testAtSizes(
         const expected = isValid ? 'linearizable' : 'not linearizable'
         if (expected === 'linearizable') linearizableCount += 1
         for (const split of [true, false]) {
-          const options = { model: 'kv', split, limits: LIMITS } as const
-          expect(checkLinearizability(generated, options).verdict).toBe(expected)
+          expect(check(generated, { split }).verdict).toBe(expected)
           // Without room to search, only an impossible read can decide.
-          const limits = { ...LIMITS, maxSteps: 1 }
-          const { verdict } = checkLinearizability(generated, { ...options, limits })
+          const { verdict } = check(generated, { split, maxSteps: 1 })
           expect([expected, 'unknown']).toContain(verdict)
         }
       }),

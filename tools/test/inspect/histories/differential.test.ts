@@ -2,7 +2,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import {
-  checkLinearizability,
   type HistoryCheckResult,
   MODELS,
   type ModelName,
@@ -14,7 +13,7 @@ import { seeded } from '../../../src/sim/harness/seeded.ts'
 import { contendedHistories, toRows } from './contended.ts'
 import { GOALS, inspectHistory, watchSearches } from './goals.ts'
 import { apply, type Call, isLinearizable } from './oracle.ts'
-import { verdictOf } from './verdict.ts'
+import { check, verdictOf } from './verdict.ts'
 
 const RUNS = Number(process.env.HISTORIES ?? 500)
 
@@ -222,15 +221,9 @@ function compareShortcutsWithOracle(runs: number): Map<string, number> {
   watchSearches((goal) => reached.add(goal))
   const property = fc.property(contendedHistories, ({ calls, initial, model }) => {
     const history = { ...historyFromRows(toRows(calls, model === 'kv')), initial }
-    const check = (split: boolean, maxSteps: number) =>
-      checkLinearizability(history, {
-        model,
-        split,
-        limits: { deadline: Infinity, maxSteps },
-      })
     const expected = isLinearizable(calls, initial) ? 'linearizable' : 'not linearizable'
     reached.clear()
-    const result = check(true, 100_000)
+    const result = check(history, { model })
     expect(result.verdict).toBe(expected)
     expectValidOrder(result, model, initial)
     // Most of these histories are so easy that the checker would skip the shortcuts.
@@ -244,9 +237,9 @@ function compareShortcutsWithOracle(runs: number): Map<string, number> {
     )
     expect(shortcutResult.verdict).toBe(expected)
     expectValidOrder({ ...result, ...shortcutResult }, model, initial)
-    expect(check(false, 100_000).verdict).toBe(expected)
+    expect(check(history, { model, split: false }).verdict).toBe(expected)
     // Without room to search, only an impossible read can decide.
-    const { verdict, fault } = check(true, 1)
+    const { verdict, fault } = check(history, { model, maxSteps: 1 })
     expect([expected, 'unknown']).toContain(verdict)
     inspectHistory(history, (goal) => reached.add(goal))
     const violation = fault ? 'an impossible read' : 'a violation that takes a search'

@@ -1,19 +1,16 @@
 /** Histories that a search without shortcuts cannot finish in a few steps. */
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { simulateHistory, type Workload } from '../../../bench/histories.ts'
-import {
-  checkLinearizability,
-  type ModelName,
-} from '../../../src/inspect/histories/check.ts'
+import type { ModelName } from '../../../src/inspect/histories/check.ts'
 import { explainCheckResult } from '../../../src/inspect/histories/explain.ts'
 import { registerModel } from '../../../src/inspect/histories/model.ts'
 import { PrefixModel } from '../../../src/inspect/histories/prefix-model.ts'
 import { type HistoryRow, historyFromRows } from '../../../src/inspect/histories/rows.ts'
 import { randomStreams } from '../../../src/sim/simulator/random.ts'
+import { check } from './verdict.ts'
 
-function check(rows: readonly HistoryRow[], model: ModelName, maxSteps: number) {
-  const limits = { deadline: Infinity, maxSteps }
-  return checkLinearizability(historyFromRows(rows), { model, split: true, limits })
+function checkRows(rows: readonly HistoryRow[], model: ModelName, maxSteps: number) {
+  return check(historyFromRows(rows), { model, maxSteps })
 }
 
 function callRows(
@@ -45,7 +42,7 @@ test.each([
   ['repeated values', { ...APPEND_WORKLOAD, clients: 10, values: 10 }],
   ['timeouts', { ...APPEND_WORKLOAD, timeouts: 0.2 }],
 ])('concurrent appends with %s take few steps', (_, workload) => {
-  expect(check(simulate(workload), 'kv', 1000).verdict).toBe('linearizable')
+  expect(checkRows(simulate(workload), 'kv', 1000).verdict).toBe('linearizable')
 })
 
 const EASY_WORKLOAD: Workload = {
@@ -61,7 +58,7 @@ function countSteps(changes: Partial<Workload>, model: ModelName = 'register') {
   const shortcuts = vi.spyOn(PrefixModel.prototype, 'step')
   onTestFinished(() => void vi.restoreAllMocks())
   const rows = simulate({ ...EASY_WORKLOAD, ...changes })
-  expect(check(rows, model, 100_000).verdict).toBe('linearizable')
+  expect(checkRows(rows, model, 100_000).verdict).toBe('linearizable')
   return { plain: plain.mock.calls.length, shortcuts: shortcuts.mock.calls.length }
 }
 
@@ -87,7 +84,7 @@ test('a key with appends gets the shortcuts even without contention', () => {
 test('a counterexample ends at the wrong read, not where planning gave up', () => {
   const rows = [...simulate(APPEND_WORKLOAD), ...callRows('p', 'put', 'a')]
   for (const value of 'bcd') rows.push(...callRows('p', 'append', value))
-  const result = check([...rows, ...callRows('reader', 'get', 'abd')], 'kv', 20_000)
+  const result = checkRows([...rows, ...callRows('reader', 'get', 'abd')], 'kv', 20_000)
   expect(result.verdict).toBe('not linearizable')
   expect(result.stuckAt.map((index) => result.operations[index]?.process)).toEqual([
     'reader',
@@ -117,7 +114,7 @@ test.each([
   ['swapped in a circle', [...pendingCas('x', 'y'), ...pendingCas('y', 'x'), ...READ_X]],
 ])('after many timeouts, a value that was %s needs no search', (_, ending) => {
   expect(
-    explainCheckResult(check([...REGISTER_ROWS, ...ending], 'register', 500)),
+    explainCheckResult(checkRows([...REGISTER_ROWS, ...ending], 'register', 500)),
   ).toEqual([
     expect.stringContaining('not yet written, or already overwritten'),
     expect.stringContaining('process reader'),
@@ -130,17 +127,17 @@ test('a value that a chain of pending swaps can produce is not impossible', () =
     ...pendingCas('z', 'y'),
     ...callRows('p', 'write', 'z'),
   ]
-  expect(check([...chain, ...READ_X], 'register', 1).verdict).toBe('unknown')
-  expect(check([...chain, ...READ_X], 'register', 100).verdict).toBe('linearizable')
+  expect(checkRows([...chain, ...READ_X], 'register', 1).verdict).toBe('unknown')
+  expect(checkRows([...chain, ...READ_X], 'register', 100).verdict).toBe('linearizable')
 })
 
 test('identical pending writes are tried in one order', () => {
   const rows: HistoryRow[] = []
   for (let i = 0; i < 40; i += 1) rows.push(...callRows(`${i}`, 'write', i % 2, 'info'))
   for (let i = 0; i < 40; i += 1) rows.push(...callRows('reader', 'read', i % 2))
-  expect(check(rows, 'register', 200).verdict).toBe('linearizable')
+  expect(checkRows(rows, 'register', 200).verdict).toBe('linearizable')
   const oneMore = [...rows, ...callRows('reader', 'read', 0)]
-  expect(check(oneMore, 'register', 200).verdict).toBe('not linearizable')
+  expect(checkRows(oneMore, 'register', 200).verdict).toBe('not linearizable')
 })
 
 test('pending writes that explain nothing are not combined', () => {
@@ -148,7 +145,7 @@ test('pending writes that explain nothing are not combined', () => {
   for (let i = 0; i < 30; i += 1) rows.push(...callRows(`${i}`, 'write', i, 'info'))
   for (const value of [0, 1, 0]) rows.push(...callRows('reader', 'read', value))
   rows.push(...pendingCas('y', 'x'))
-  expect(check(rows, 'register', 5000).verdict).toBe('not linearizable')
+  expect(checkRows(rows, 'register', 5000).verdict).toBe('not linearizable')
 })
 
 test('orders that waste a pending write are not pursued', () => {
@@ -165,5 +162,5 @@ test('orders that waste a pending write are not pursued', () => {
   }
   rows.push(...callRows('p', 'write', 'x'), ...callRows('q', 'write', 'z', 'info'))
   for (const value of 'zx') rows.push(...callRows('reader', 'read', value))
-  expect(check(rows, 'register', 5000).verdict).toBe('not linearizable')
+  expect(checkRows(rows, 'register', 5000).verdict).toBe('not linearizable')
 })

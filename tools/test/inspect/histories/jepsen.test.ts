@@ -4,27 +4,24 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { checkLinearizability } from '../../../src/inspect/histories/check.ts'
 import { parseEdn, parseFlatMap } from '../../../src/inspect/histories/edn-values.ts'
 import { readHistory } from '../../../src/inspect/histories/read.ts'
 import { seeded } from '../../../src/sim/harness/seeded.ts'
 import { testAtSizes } from '../../support/sizes.ts'
 import { sharedTempFolder } from '../../support/temp-folder.ts'
-import { verdictOf } from './verdict.ts'
+import { check, verdictOf } from './verdict.ts'
 
 const folder = sharedTempFolder()
 
-const LIMITS = { deadline: Number.POSITIVE_INFINITY, maxSteps: 1_000_000 }
-
-async function checkText(text: string) {
+function readText(text: string) {
   const file = join(folder, 'history')
   writeFileSync(file, text)
-  const { history, model, left } = await readHistory(file)
-  const { verdict } = checkLinearizability(history, {
-    model,
-    split: true,
-    limits: LIMITS,
-  })
+  return readHistory(file)
+}
+
+async function checkText(text: string) {
+  const { history, model, left } = await readText(text)
+  const { verdict } = check(history, { model, maxSteps: 1_000_000 })
   return { verdict, operations: history.operations, left }
 }
 
@@ -138,15 +135,10 @@ test('a write with an unknown outcome can take effect late', async () => {
     [1, 'invoke', 'read', 'nil'],
     [1, 'ok', 'read', '3'],
   ]
+  const readsSwapped = [...rows.slice(0, 2), ...rows.slice(4), ...rows.slice(2, 4)]
   for (const serialize of Object.values(FORMATS)) {
     expect((await checkText(serialize(rows))).verdict).toBe('linearizable')
-    expect(
-      (
-        await checkText(
-          serialize(rows.toSpliced(2, 4, ...rows.slice(4), ...rows.slice(2, 4))),
-        )
-      ).verdict,
-    ).toBe('not linearizable')
+    expect((await checkText(serialize(readsSwapped))).verdict).toBe('not linearizable')
   }
 })
 
@@ -233,19 +225,13 @@ testAtSizes(
   'every format yields the same operations',
   { quick: 10, full: 200 },
   async (runs) => {
-    await fc.assert(
-      fc.asyncProperty(arbitraryRows, async (rows) => {
-        const [first, ...others] = await Promise.all(
-          Object.values(FORMATS).map(async (serialize, i) => {
-            const file = join(folder, `form ${i}`)
-            writeFileSync(file, serialize(rows))
-            return (await readHistory(file)).history.operations
-          }),
-        )
-        for (const other of others) expect(other).toEqual(first)
-      }),
-      seeded(runs),
-    )
+    const property = fc.asyncProperty(arbitraryRows, async (rows) => {
+      const results = []
+      for (const serialize of Object.values(FORMATS))
+        results.push((await readText(serialize(rows))).history.operations)
+      for (const operations of results) expect(operations).toEqual(results[0])
+    })
+    await fc.assert(property, seeded(runs))
   },
 )
 

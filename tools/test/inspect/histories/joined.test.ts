@@ -1,16 +1,11 @@
-/** Histories that were joined from several clients' files, or damaged by a crash. */
-import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { checkLinearizability } from '../../../src/inspect/histories/check.ts'
 import { buildHistoryPicture } from '../../../src/inspect/histories/picture.ts'
 import { readHistory } from '../../../src/inspect/histories/read.ts'
 import { checkHistory, type HistoryRow } from '../../../src/library/package/api.ts'
 import { runHere } from '../../support/run-here.ts'
-import { sharedTempFolder } from '../../support/temp-folder.ts'
-import { verdictOf } from './verdict.ts'
-
-const folder = sharedTempFolder()
+import { tempFolder } from '../../support/temp-folder.ts'
+import { check, verdictOf } from './verdict.ts'
 
 type Pair = [invocation: HistoryRow, completion: HistoryRow]
 
@@ -103,16 +98,17 @@ test('a write that ends as a read begins may not have taken effect yet', () => {
 })
 
 test('the command, the API and the page say which order passes', async () => {
-  const file = join(folder, 'history.ndjson')
-  writeFileSync(file, ndjson(HIDDEN_STALE_READ))
+  const file = join(
+    tempFolder({ 'history.ndjson': ndjson(HIDDEN_STALE_READ) }),
+    'history.ndjson',
+  )
   const run = await runHere('tools/src/inspect/linearizable/cli.ts', file, '--json')
   const [{ reason }] = JSON.parse(run.stdout)
   expect(run.exitCode).toBe(3)
   expect(reason).toMatch(/only in file order.*sort the events by "time"/)
   expect(checkHistory(HIDDEN_STALE_READ).explanation).toEqual([reason])
   const { history, model } = await readHistory(file)
-  const limits = { deadline: Infinity, maxSteps: 1000 }
-  const found = checkLinearizability(history, { model, split: true, limits })
+  const found = check(history, { model, maxSteps: 1000 })
   const { summary, bars } = buildHistoryPicture('joined', { history, model, found })
   expect(summary).toContain(reason)
   expect(bars.map(({ fromMs }) => fromMs)).toEqual([10, 30])

@@ -153,10 +153,7 @@ test.each([
 })
 
 test('the API suggests an initial value only if that fixes the history', () => {
-  const read = (value: unknown): HistoryRow[] => [
-    { type: 'invoke', process: 'client', f: 'read' },
-    { type: 'ok', process: 'client', f: 'read', value },
-  ]
+  const read = (value: unknown) => callRows('read', undefined, value)
   expect(checkHistory(read(4), 60_000).explanation.at(-1)).toContain('{ initial: 4 }')
   expect(checkHistory(read(4), { initial: 4 }).verdict).toBe('linearizable')
   expect(checkHistory([...read(4), ...read(5)]).explanation.join()).not.toContain(

@@ -6,7 +6,6 @@ import {
   toResponseFields,
 } from '../../../../part5/test/support/recorder.ts'
 import { SPECIFICATIONS } from '../../../../part5/test/support/specifications.ts'
-import { checkLinearizability } from '../../../src/inspect/histories/check.ts'
 import type { Store } from '../../../src/inspect/histories/history.ts'
 import { buildHistoryPicture } from '../../../src/inspect/histories/picture.ts'
 import { checkHistory, type HistoryRow } from '../../../src/inspect/histories/rows.ts'
@@ -15,6 +14,7 @@ import { ClientHistory, historyOfClients } from '../../../src/sim/simulator/hist
 import { citeOperations } from '../../../src/sim/simulator/history-evidence.ts'
 import { assertLinearizable } from '../../../src/sim/simulator/linearizable.ts'
 import { SetupError } from '../../../src/sim/simulator/setup-error.ts'
+import { check } from './verdict.ts'
 
 const RUNS = Number(process.env.HISTORIES ?? 200)
 
@@ -313,9 +313,7 @@ test('a few writes among many unanswered ones are found without trying every ord
 test('when the search gives up, a value that no client sent is not a violation', () => {
   specify(ADDED)
   const rows = inSequence(PUT, [INCREMENT, changed(2, '5')], [get('x'), found(2, '6')])
-  const limits = { deadline: Number.POSITIVE_INFINITY, maxSteps: 1 }
-  const options = { model: 'kv', split: true, limits } as const
-  expect(checkLinearizability(historyOfClients(rows), options).verdict).toBe('unknown')
+  expect(check(historyOfClients(rows), { maxSteps: 1 }).verdict).toBe('unknown')
 })
 
 test('a specification can copy what it cannot predict, and replace a built-in one', () => {
@@ -398,8 +396,8 @@ describe('a mistake in the tests is no violation', () => {
     ],
   ])('%s', (_, meanings, call, message) => {
     specify(meanings)
-    const check = () => assertLinearizable(inSequence(call))
-    expect(check).toThrow(SetupError)
-    expect(check).toThrow(message)
+    const judge = () => assertLinearizable(inSequence(call))
+    expect(judge).toThrow(SetupError)
+    expect(judge).toThrow(message)
   })
 })

@@ -1,7 +1,25 @@
-import { checkLinearizability } from '../../../src/inspect/histories/check.ts'
+import {
+  checkLinearizability,
+  type HistoryCheckResult,
+  type ModelName,
+} from '../../../src/inspect/histories/check.ts'
 import { AutoDetectSource } from '../../../src/inspect/histories/detect-format.ts'
+import type { History } from '../../../src/inspect/histories/history.ts'
 import { normalize } from '../../../src/inspect/histories/normalize.ts'
 import type { Verdict } from '../../../src/inspect/histories/search.ts'
+
+/** Unless told otherwise, checks a store key by key, with ample steps and no deadline. */
+export function check(
+  history: History,
+  {
+    model = 'kv' as ModelName,
+    split = true,
+    deadline = Infinity,
+    maxSteps = 100_000,
+  } = {},
+): HistoryCheckResult {
+  return checkLinearizability(history, { model, split, limits: { deadline, maxSteps } })
+}
 
 /** Checks the contents of a history file without touching the disk. */
 export function verdictOf(text: string, initial?: unknown, split = true): Verdict {
@@ -9,6 +27,5 @@ export function verdictOf(text: string, initial?: unknown, split = true): Verdic
   for (const [index, line] of text.split('\n').entries()) source.take(line, index + 1)
   const { history, model } = normalize('history', source.finish(), { initial })
   if (source.left.missing) return 'unknown'
-  const limits = { deadline: Infinity, maxSteps: 100_000 }
-  return checkLinearizability(history, { model, split, limits }).verdict
+  return check(history, { model, split }).verdict
 }
