@@ -13,7 +13,7 @@ import {
   type Product,
   TIMEOUT_S,
 } from './cluster-faults.ts'
-import { type Line, summarize } from './cluster-logs.ts'
+import { type Line, shift, summarize } from './cluster-logs.ts'
 
 /** What a complete log must say. */
 const CAUSES: Readonly<Record<Fault, RegExp>> = {
@@ -129,17 +129,8 @@ describe.each(Object.entries(PRODUCTS))('%s', (_, product) => {
       faultSequences,
       servers,
       offsetsS,
-      async (faults, server, offset) => {
-        const lines = faultLog(product, faults).map(
-          ([id, at, msg, fields = {}]): Line => [
-            id,
-            id === server ? at + offset : at,
-            msg,
-            fields,
-          ],
-        )
-        await expectNothingFalse(faults, lines)
-      },
+      (faults, server, offset) =>
+        expectNothingFalse(faults, shift(faultLog(product, faults), server, offset)),
     )
     await fc.assert(property, seeded(runs))
   })

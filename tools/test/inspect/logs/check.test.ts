@@ -1,32 +1,20 @@
-import { readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { checkLogs } from '../../../src/library/package/api.ts'
 import { runHere } from '../../support/run-here.ts'
 import { tempFolder } from '../../support/temp-folder.ts'
-import { logOf } from '../timeline/logs.ts'
+import { leader, logOf } from '../timeline/logs.ts'
 
+const VIZ = 'tools/src/inspect/timeline/cli.ts'
 const PASS = { event: 'test-end', status: 'pass' }
-const leader = (server: number, term: number) => ({
-  event: 'role',
-  role: 'Leader',
-  server,
-  term,
-})
 const HEALTHY = logOf(leader(0, 1), leader(1, 2), PASS)
 const SPLIT_BRAIN = `noise\n${logOf(leader(0, 1), leader(1, 1), PASS)}`
 
 async function runViz(log: string, ...args: string[]) {
-  const outDir = tempFolder()
+  const outDir = tempFolder({ 'run.log': log })
   const file = join(outDir, 'run.log')
-  writeFileSync(file, log)
-  const result = await runHere(
-    'tools/src/inspect/timeline/cli.ts',
-    '-o',
-    outDir,
-    ...args,
-    file,
-  )
+  const result = await runHere(VIZ, '-o', outDir, ...args, file)
   return { ...result, file, outDir }
 }
 
@@ -54,7 +42,7 @@ test('a leader in free text, beside checked logs, leaves the result unknown', as
     'n2.log': '2025/03/01 10:00:00.310 Node 2 became leader in term 1\n',
   })
   const args = ['--check', '-o', tempFolder(), logs]
-  expect((await runHere('tools/src/inspect/timeline/cli.ts', ...args)).exitCode).toBe(3)
+  expect((await runHere(VIZ, ...args)).exitCode).toBe(3)
 })
 
 test('the terminal and the index show a violation in a passing test', async () => {
@@ -69,11 +57,9 @@ test('the terminal and the index show a violation in a passing test', async () =
 })
 
 test('checkLogs has no limit on pages', { tags: ['slow', 'exhaustive'] }, async () => {
-  const outDir = tempFolder()
-  const file = join(outDir, 'run.log')
   const tests = Array.from({ length: 2001 }, (_, i) => ({ ...PASS, test: `t${i}` }))
-  writeFileSync(file, logOf(...tests))
-  expect(await checkLogs(file, { outDir })).toHaveLength(2001)
+  const outDir = tempFolder({ 'run.log': logOf(...tests) })
+  expect(await checkLogs(join(outDir, 'run.log'), { outDir })).toHaveLength(2001)
 })
 
 test('a corrupt line counts in a log of many tests too', { tags: 'slow' }, async () => {

@@ -1,25 +1,21 @@
 // @module-tag slow
 /** Which servers form a cluster, and whose a line is, when the logs say little. */
 import { expect, test } from 'vitest'
-import { groupBy } from '../../../src/base/testlog/collections.ts'
-import { asHclog, asZap, etcd, hashicorp, type Line } from './cluster-logs.ts'
+import {
+  asHclog,
+  asZap,
+  etcd,
+  hashicorp,
+  type Line,
+  perServer,
+  shift,
+  toText,
+} from './cluster-logs.ts'
 import { analyzeLogs } from './saved-logs.ts'
 
 const HOUR_S = 3600
 const ASSUMED_JOIN = 'assuming that these logs belong to one cluster'
 const ASSUMED_SPLIT = 'that the clusters are separate'
-
-const toText = (lines: readonly Line[], format = asZap) =>
-  lines.map((line) => `${format(line)}\n`).join('')
-const shift = (lines: readonly Line[], server: number, seconds: number): Line[] =>
-  lines.map(([id, at, ...rest]) => [id, at + (id === server ? seconds : 0), ...rest])
-
-function perServer(lines: readonly Line[], format = asZap) {
-  const groups = groupBy(lines, ([id]) => `s${id}.log`)
-  return Object.fromEntries(
-    [...groups].map(([file, own]) => [file, toText(own, format)]),
-  )
-}
 
 const { starts, wins, line } = etcd
 

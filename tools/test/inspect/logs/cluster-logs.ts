@@ -1,9 +1,7 @@
 /** Writes short etcd and hashicorp/raft logs by hand, and analyzes them. */
 
 import type { Analysis } from '../../../src/inspect/logs/shared/analysis.ts'
-import { writeTimelines } from '../../../src/inspect/timeline/index.ts'
-import { tempFolder } from '../../support/temp-folder.ts'
-import { logInput } from '../timeline/logs.ts'
+import { writeAll } from '../timeline/logs.ts'
 
 /** A server from 1 to 3, the time in seconds, a message, and zap's other fields. */
 export type Line = readonly [number, number, string, object?]
@@ -31,23 +29,45 @@ export function asHclog([, seconds, msg]: Line): string {
 export async function summarizeFiles(
   files: Record<string, string>,
 ): Promise<Analysis[]> {
-  const inputs = Object.entries(files).map(([name, text]) => logInput(text, name))
-  const { pages } = await writeTimelines({ inputs, outDir: tempFolder() })
+  const { pages } = await writeAll(files)
   return pages.map(({ analysis }) => analysis)
 }
 
-/** Puts each server's lines in `sN.log`, in the order of their times. */
-export function summarize(
+export function toText(lines: readonly Line[], format = asZap): string {
+  return lines.map((line) => `${format(line)}\n`).join('')
+}
+
+/** Puts each server's lines in `sN.log`. */
+export function perServer(
   lines: readonly Line[],
-  format: (line: Line) => string,
+  format = asZap,
   fileOf = (server: number) => `s${server}.log`,
-): Promise<Analysis[]> {
+): Record<string, string> {
   const files: Record<string, string> = {}
-  for (const line of lines.toSorted((a, b) => a[1] - b[1])) {
+  for (const line of lines) {
     const file = fileOf(line[0])
     files[file] = `${files[file] ?? ''}${format(line)}\n`
   }
-  return summarizeFiles(files)
+  return files
+}
+
+/** Analyzes each server's lines, in the order of their times. */
+export function summarize(
+  lines: readonly Line[],
+  format: (line: Line) => string,
+  fileOf?: (server: number) => string,
+): Promise<Analysis[]> {
+  const sorted = lines.toSorted((a, b) => a[1] - b[1])
+  return summarizeFiles(perServer(sorted, format, fileOf))
+}
+
+/** Puts one server's clock ahead. */
+export function shift(lines: readonly Line[], server: number, seconds: number): Line[] {
+  return lines.map(([id, at, ...rest]) => [
+    id,
+    at + (id === server ? seconds : 0),
+    ...rest,
+  ])
 }
 
 export const etcd = {

@@ -1,11 +1,9 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { shorten } from '../../../src/inspect/logs/shared/text.ts'
-import { writeTimelines } from '../../../src/inspect/timeline/index.ts'
 import { seeded } from '../../../src/sim/harness/seeded.ts'
 import { testAtSizes } from '../../support/sizes.ts'
-import { tempFolder } from '../../support/temp-folder.ts'
-import { logInput, write } from '../timeline/logs.ts'
+import { write, writeAll } from '../timeline/logs.ts'
 
 const START_LINES = [0, 1, 2].map((id) => `[${id}] listening at [::]:900${id}`)
 const STOP_LINES = [0, 1, 2].map((id) => `[${id}] becomes Dead`)
@@ -103,8 +101,7 @@ test('a warning counts the tests that it does not name', async () => {
     ),
     ...names.map((name) => `--- PASS: ${name} (0.04s)`),
   ]
-  const inputs = [logInput(`${lines.join('\n')}\n`, 'go.txt')]
-  const { problems } = await writeTimelines({ inputs, outDir: tempFolder() })
+  const { problems } = await writeAll({ 'go.txt': `${lines.join('\n')}\n` })
   expect(problems).toEqual([expect.stringMatching(/(Name\d.*){5} and 3 more\)/)])
   expect(shorten('abcdef', 2)).toBe('ab… (4 more characters)')
 })

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { messageArrows } from '../../../src/inspect/timeline/page/arrows.ts'
 import type { Timeline } from '../../../src/inspect/timeline/page/timeline.ts'
-import { pageOf, readPage, write } from '../timeline/logs.ts'
+import { everyRow, pageOf, readPage, write } from '../timeline/logs.ts'
 
 /** Handwritten lines in the Go original's format. */
 const ELECTION_LOG = `=== RUN   TestElectionBasic
@@ -63,8 +63,7 @@ describe('a log from the Go original', () => {
 
   test('RPCs are matched by sender, receiver and contents, and marked as inferred', async () => {
     const { timeline } = await pageOf(ELECTION_LOG)
-    const rows = Array.from({ length: timeline.rows }, (_, row) => row)
-    const arrows = messageArrows(timeline, rows)
+    const arrows = messageArrows(timeline, everyRow(timeline))
     const text = arrows.map(
       (a) => `${a.method} ${a.isReply ? 'reply' : 'request'} ${a.fromRow}>${a.toRow}`,
     )

@@ -3,13 +3,14 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { text } from '../../../src/inspect/logs/read/formats/text.ts'
 import { seeded } from '../../../src/sim/harness/seeded.ts'
+import { parse } from './parse-lines.ts'
 import { analyzeLogs } from './saved-logs.ts'
 
 function leaders(...lines: string[]): string[] {
-  const parser = text.createParser({})
-  return lines
-    .map((line) => parser.parse(`09:30:00.250 ${line}`, null))
-    .flatMap(({ role, term, server }) => (role === 'Leader' ? `${term} ${server}` : []))
+  const stamped = lines.map((line) => `09:30:00.250 ${line}`)
+  return parse(text, stamped).flatMap(({ role, term, server }) =>
+    role === 'Leader' ? `${term} ${server}` : [],
+  )
 }
 
 test('a labeled state is read in any order and punctuation', () => {

@@ -1,27 +1,13 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { etcd } from '../../../src/inspect/logs/read/formats/etcd.ts'
-import type {
-  LogFormat,
-  LogRecord,
-} from '../../../src/inspect/logs/read/formats/format.ts'
+import type { LogRecord } from '../../../src/inspect/logs/read/formats/format.ts'
 import { hashicorp } from '../../../src/inspect/logs/read/formats/hashicorp.ts'
-import type { Fields } from '../../../src/inspect/logs/read/ndjson.ts'
 import { seeded } from '../../../src/sim/harness/seeded.ts'
-
-type Line = string | Fields
+import { type Line, parse } from './parse-lines.ts'
 
 const ISO_TIME = '2024-03-05T10:20:30.000Z'
 const terms = fc.integer({ min: 1, max: 1e12 })
-
-function parse(format: LogFormat, lines: readonly Line[]): LogRecord[] {
-  const parser = format.createParser({})
-  return lines.map((line) =>
-    typeof line === 'string'
-      ? parser.parse(line, null)
-      : parser.parse(JSON.stringify(line), line),
-  )
-}
 
 function provenTerms(records: readonly LogRecord[]): number[] {
   return records.flatMap(({ term, isTermInferred }) =>
@@ -354,12 +340,12 @@ test.each([
   ['MsgVoteResp', '00.080', 'elected leader b2', 'b2'],
   ['MsgHeartbeat', '00.001', 'changed leader from a1 to b2', 'b2'],
 ])('after a %s, etcd’s line at %s, “%s”, proves leader %s', (type, at, text, leader) => {
-  const parser = etcd.createParser({})
-  const [, , last] = [
+  const lines = [
     `00.000 I | raft: a1 [term: 2] received a ${type} message with higher term from b2 [term: 3]`,
     '00.000 I | raft: a1 became follower at term 3',
     `${at} I | raft: raft.node: a1 ${text} at term 3`,
-  ].map((line) => parser.parse(`2025-01-01 10:00:${line}`, null))
+  ].map((line) => `2025-01-01 10:00:${line}`)
+  const [, , last] = parse(etcd, lines)
   expect(last).toMatchObject({ term: 3 })
   expect(last?.knownLeader).toBe(leader)
 })

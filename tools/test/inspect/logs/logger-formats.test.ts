@@ -4,11 +4,7 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { KNOWN_EVENTS } from '../../../src/base/testlog/event.ts'
 import { FIELDS } from '../../../src/inspect/logs/read/formats/field-names.ts'
-import type {
-  FormatOptions,
-  LogFormat,
-  LogRecord,
-} from '../../../src/inspect/logs/read/formats/format.ts'
+import type { LogRecord } from '../../../src/inspect/logs/read/formats/format.ts'
 import { json } from '../../../src/inspect/logs/read/formats/json.ts'
 import { pattern } from '../../../src/inspect/logs/read/formats/pattern.ts'
 import { serve } from '../../../src/inspect/logs/read/formats/serve.ts'
@@ -16,22 +12,10 @@ import { text } from '../../../src/inspect/logs/read/formats/text.ts'
 import type { Fields } from '../../../src/inspect/logs/read/ndjson.ts'
 import { seeded } from '../../../src/sim/harness/seeded.ts'
 import { write } from '../timeline/logs.ts'
+import { parse } from './parse-lines.ts'
 
 const TIME = Date.UTC(2025, 2, 1, 10)
 const SYNONYMS = Object.values(FIELDS).flatMap(([, names]) => names.split(' '))
-
-function parse(
-  format: LogFormat,
-  lines: (Fields | string)[],
-  options: FormatOptions = {},
-): LogRecord[] {
-  const parser = format.createParser(options)
-  return lines.map((line) =>
-    typeof line === 'string'
-      ? parser.parse(line, null)
-      : parser.parse(JSON.stringify(line), line),
-  )
-}
 
 describe('JSON loggers', () => {
   test('finds a leader in any case style, nesting and time format', () => {

@@ -7,11 +7,9 @@ import type { Segment } from '../../../src/inspect/logs/read/cluster/track.ts'
 import { readLog } from '../../../src/inspect/logs/read/reader.ts'
 import { RunRegistry } from '../../../src/inspect/logs/read/runs.ts'
 import type { RunEvent, SourceLocation } from '../../../src/inspect/logs/shared/event.ts'
-import { writeTimelines } from '../../../src/inspect/timeline/index.ts'
 import { seeded } from '../../../src/sim/harness/seeded.ts'
 import { testAtSizes } from '../../support/sizes.ts'
-import { tempFolder } from '../../support/temp-folder.ts'
-import { logInput, logOf } from '../timeline/logs.ts'
+import { leader, logInput, logOf, writeAll } from '../timeline/logs.ts'
 import { asText, asZap, type EtcdLine, election, memberLog } from './synthetic-etcd.ts'
 
 type Files = Record<string, string | Buffer>
@@ -53,8 +51,7 @@ async function readRows(files: Files): Promise<Row[][]> {
 }
 
 async function summarize(files: Files) {
-  const inputs = Object.entries(files).map(([name, text]) => logInput(text, name))
-  const { pages, problems } = await writeTimelines({ inputs, outDir: tempFolder() })
+  const { pages, problems } = await writeAll(files)
   return {
     problems,
     statuses: pages.map(({ status }) => status),
@@ -254,8 +251,6 @@ describe('combined logs', () => {
 })
 
 describe('our own format', () => {
-  const leader = (server: number) => ({ server, event: 'role', role: 'Leader', term: 1 })
-
   test('saved /log streams are merged by RPC ID', async () => {
     const rpc = {
       id: '1-4',
@@ -280,11 +275,11 @@ describe('our own format', () => {
   })
 
   test('per-server files are merged, and whole tests are not', async () => {
-    const merged = await summarize({ a: logOf(leader(0)), b: logOf(leader(1)) })
+    const merged = await summarize({ a: logOf(leader(0, 1)), b: logOf(leader(1, 1)) })
     expect(merged.violations).toEqual(['Election Safety'])
     const separate = await summarize({
-      a: logOf(leader(0), { server: 1 }),
-      b: logOf(leader(1), { server: 0 }),
+      a: logOf(leader(0, 1), { server: 1 }),
+      b: logOf(leader(1, 1), { server: 0 }),
     })
     expect(separate).toMatchObject({ leaders: [['0'], ['1']], violations: [] })
   })

@@ -4,7 +4,14 @@ import { dirname, join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { writeTimelines } from '../../../src/inspect/timeline/index.ts'
 import { tempFolder } from '../../support/temp-folder.ts'
-import { logInput, logOf, pageOf, readPage, write } from '../timeline/logs.ts'
+import {
+  logInput,
+  logOf,
+  pageOf,
+  readPage,
+  timelineOf,
+  write,
+} from '../timeline/logs.ts'
 
 const start = { event: 'test-start', servers: 3, seed: 4, part: 'part1' }
 const end = { event: 'test-end', status: 'pass', durationMs: 3 }
@@ -68,9 +75,7 @@ describe('a test log', () => {
       entries: [{ index: -1 }],
       msg: 'still here',
     }
-    const { timeline } = await pageOf(
-      logOf(start, bad, { event: 'no such', msg: 7 }, end),
-    )
+    const timeline = await timelineOf(start, bad, { event: 'no such', msg: 7 }, end)
     expect(timeline.rows).toBe(4)
     expect(timeline.message.at(1)).toBe('still here')
     expect(timeline.snapshot(2, 1)).toEqual({ role: 0, term: 0, state: {}, log: 0 })
@@ -142,7 +147,7 @@ describe('a test log', () => {
 
   test('adjacent lone surrogates don’t corrupt other strings', async () => {
     const halves = [{ msg: 'a\ud83d' }, { msg: '\ude00b' }, { msg: 'whole' }]
-    const { timeline } = await pageOf(logOf(start, ...halves, end))
+    const timeline = await timelineOf(start, ...halves, end)
     const texts = [1, 2, 3].map((row) => timeline.message.at(row))
     expect(texts).toEqual(['a\ufffd', '\ufffdb', 'whole'])
   })
@@ -166,7 +171,7 @@ describe('a test log', () => {
 
   test('gives an undeclared server a column, but not thousands of them', async () => {
     const undeclared = { server: 7, event: 'note', msg: 'late' }
-    const { timeline } = await pageOf(logOf(start, undeclared, end))
+    const timeline = await timelineOf(start, undeclared, end)
     expect(timeline.header.lanes.map(({ label }) => label)).toEqual([
       'TEST',
       '0',
@@ -253,7 +258,7 @@ describe('files', () => {
   })
 
   test('a page has the license notice of the font that it embeds', async () => {
-    const { pages } = await write(logOf(start, end), { outDir: tempFolder() })
+    const { pages } = await write(logOf(start, end))
     const html = readFileSync(pages[0]?.file ?? '', 'utf8')
     expect(html).toMatch(/font\/woff2.*Permission is hereby granted.*<\/style>/s)
   })

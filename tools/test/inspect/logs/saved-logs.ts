@@ -1,11 +1,7 @@
 /** Generates cluster logs, and the forms in which operators save them. */
 import { basename } from 'node:path'
-import {
-  type WriteOptions,
-  writeTimelines,
-} from '../../../src/inspect/timeline/index.ts'
-import { tempFolder } from '../../support/temp-folder.ts'
-import { logInput } from '../timeline/logs.ts'
+import type { WriteOptions } from '../../../src/inspect/timeline/index.ts'
+import { writeAll } from '../timeline/logs.ts'
 import { election } from './synthetic-etcd.ts'
 
 export interface Line {
@@ -241,12 +237,7 @@ export function memberFiles(lines: readonly Line[]): Files {
 }
 
 export async function analyzeLogs(files: Files, options: Partial<WriteOptions> = {}) {
-  const inputs = Object.entries(files).map(([name, text]) => logInput(text, name))
-  const { pages, problems, unread } = await writeTimelines({
-    inputs,
-    outDir: tempFolder(),
-    ...options,
-  })
+  const { pages, problems, unread } = await writeAll(files, options)
   const terms = pages.flatMap(({ analysis }) => analysis.terms)
   const violations = pages.flatMap(({ analysis }) => analysis.violations)
   return {

@@ -1,9 +1,6 @@
 /** Rotating, concatenating or filtering logs must not change what they show. */
 import { expect, test } from 'vitest'
 import type { Analysis } from '../../../src/inspect/logs/shared/analysis.ts'
-import { writeTimelines } from '../../../src/inspect/timeline/index.ts'
-import { tempFolder } from '../../support/temp-folder.ts'
-import { logInput } from '../timeline/logs.ts'
 import {
   asHclog,
   asZap,
@@ -12,11 +9,9 @@ import {
   type Line,
   summarize,
   summarizeFiles,
+  toText,
 } from './cluster-logs.ts'
 import { analyzeLogs } from './saved-logs.ts'
-
-const textOf = (lines: readonly Line[], format: (line: Line) => string) =>
-  `${lines.map(format).join('\n')}\n`
 
 const termsAndViolations = (pages: readonly Analysis[]) =>
   pages.map(({ terms, violations }) => [
@@ -24,13 +19,7 @@ const termsAndViolations = (pages: readonly Analysis[]) =>
     ...violations.map(({ invariant }) => invariant),
   ])
 
-async function notesFor(text: string) {
-  const { problems } = await writeTimelines({
-    inputs: [logInput(text)],
-    outDir: tempFolder(),
-  })
-  return problems.join('\n')
-}
+const notesFor = async (log: string) => (await analyzeLogs({ log })).notes
 
 test('a restore shows wherever the log was rotated', async () => {
   const { starts, wins } = etcd
@@ -39,8 +28,8 @@ test('a restore shows wherever the log was rotated', async () => {
   const lines = [...before, ...starts(1, 60, 1), ...after]
   for (const splitIndex of [before.length + 2, before.length + 4]) {
     const pages = await summarizeFiles({
-      's1.log': textOf(lines.slice(splitIndex), asZap),
-      's1.log.1': textOf(lines.slice(0, splitIndex), asZap),
+      's1.log': toText(lines.slice(splitIndex), asZap),
+      's1.log.1': toText(lines.slice(0, splitIndex), asZap),
     })
     expect(termsAndViolations(pages)).toEqual([
       [2, 3, 4],
@@ -51,7 +40,7 @@ test('a restore shows wherever the log was rotated', async () => {
 
 test('a restore whose start was filtered out is suggested', async () => {
   const lines = [...etcd.wins(1, 1, 5), ...etcd.wins(1, 70, 2)]
-  expect(await notesFor(textOf(lines, asZap))).toContain('wiped or restored')
+  expect(await notesFor(toText(lines, asZap))).toContain('wiped or restored')
 })
 
 test.each([
@@ -89,22 +78,22 @@ test('concatenated logs keep their names when the pods swapped addresses', async
     ...incarnation(2, 0, 2, 3),
     ...incarnation(2, 100, 1, 4),
   ]
-  const [page] = await summarizeFiles({ 'all.log': textOf(lines, asHclog) })
+  const [page] = await summarizeFiles({ 'all.log': toText(lines, asHclog) })
   const leaders = page?.terms.map(({ leader }) => leader)
   expect(leaders).toEqual(['pod-1', 'pod-2', 'pod-2', 'pod-1'])
 })
 
 test('a build date in a banner is not the time of the line', async () => {
   const text = [
-    textOf(hashicorp.wins(1, 100, 2), asHclog),
+    toText(hashicorp.wins(1, 100, 2), asHclog),
     '     Version: Vault v1.21.4, built 2024-01-02T03:04:05Z\n',
-    textOf(hashicorp.wins(1, 200, 3), asHclog),
+    toText(hashicorp.wins(1, 200, 3), asHclog),
   ].join('')
   expect(await notesFor(text)).toBe('')
 })
 
 test('a leader whose term was filtered out is reported as missing', async () => {
-  const text = textOf([hashicorp.enters(1, 1, 'leader')], asHclog)
+  const text = toText([hashicorp.enters(1, 1, 'leader')], asHclog)
   expect(await notesFor(text)).toContain('no line gives its term')
 })
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { tempFolder } from '../../support/temp-folder.ts'
-import { logOf, pageOf } from '../timeline/logs.ts'
+import { leader, logOf, pageOf } from '../timeline/logs.ts'
 import { analyzeLogs, clusterLog, memberFiles, toText, wrap } from './saved-logs.ts'
 
 const record = (node: string, role: string, second: number) =>
@@ -99,11 +99,10 @@ describe("a directory's file without events", () => {
 })
 
 test('a page claims no invariant that an unread line could violate', async () => {
-  const leader = { event: 'role', role: 'Leader', server: 0, term: 1 }
-  const whole = logOf(leader, { ...leader, server: 1, term: 2 }, { event: 'test-end' })
+  const whole = logOf(leader(0, 1), leader(1, 2), { event: 'test-end' })
   const analysisOf = async (log: string) => (await pageOf(log)).timeline.header.analysis
   expect((await analysisOf(whole))?.checked).toContain('Election Safety')
-  expect(await analysisOf(whole.replace('"term":2}', '"te'))).toMatchObject({
+  expect(await analysisOf(whole.replace(/"term":2.*/, '"te'))).toMatchObject({
     checked: [],
     unchecked: expect.arrayContaining(['Election Safety']),
     unread: { line: 2 },

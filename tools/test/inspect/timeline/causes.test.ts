@@ -17,7 +17,7 @@ import {
   type Timeline,
 } from '../../../src/inspect/timeline/page/timeline.ts'
 import { eventfulPage } from './eventful-page.ts'
-import { logOf, pageOf } from './logs.ts'
+import { timelineOf } from './logs.ts'
 
 let timeline: Timeline
 let raw: RawLines
@@ -97,17 +97,15 @@ describe('causal chains', () => {
     const rpc = (id: string, kind: string) => ({
       rpc: { id, method: 'AppendEntries', kind, from: 0, to: 1, args: {} },
     })
-    const { timeline } = await pageOf(
-      logOf(
-        { event: 'test-start', servers: 2, network: 'simulated' },
-        { event: 'receive', server: 1, ...rpc('a', 'request'), time: 1 },
-        { event: 'append', server: 1, time: 1 },
-        { event: 'receive', server: 1, ...rpc('b', 'request'), time: 2 },
-        { event: 'persist', server: 1, time: 2 },
-        { event: 'send', server: 1, ...rpc('a', 'reply'), time: 3 },
-        { event: 'send', server: 1, ...rpc('b', 'reply'), time: 3 },
-        { event: 'note', server: 1, time: 9 },
-      ),
+    const timeline = await timelineOf(
+      { event: 'test-start', servers: 2, network: 'simulated' },
+      { event: 'receive', server: 1, ...rpc('a', 'request'), time: 1 },
+      { event: 'append', server: 1, time: 1 },
+      { event: 'receive', server: 1, ...rpc('b', 'request'), time: 2 },
+      { event: 'persist', server: 1, time: 2 },
+      { event: 'send', server: 1, ...rpc('a', 'reply'), time: 3 },
+      { event: 'send', server: 1, ...rpc('b', 'reply'), time: 3 },
+      { event: 'note', server: 1, time: 9 },
     )
     expect(findEffects(timeline, 1)).toEqual([2, 5])
     expect(findEffects(timeline, 3)).toEqual([4, 6])

@@ -15,7 +15,7 @@ import { evidenceOf } from '../../../src/sim/simulator/evidence.ts'
 import { beginFault, endFault } from '../../../src/sim/simulator/faults/index.ts'
 import { ClientHistory } from '../../../src/sim/simulator/history.ts'
 import { assertLinearizable, Simulation } from '../../../src/sim/simulator/index.ts'
-import type { Part } from '../../../src/sim/simulator/part.ts'
+import type { Part, Server } from '../../../src/sim/simulator/part.ts'
 import { tempFolder } from '../../support/temp-folder.ts'
 import { currentLeader, realLog } from '../logs/real-logs.ts'
 import { logBug } from './bug-logs.ts'
@@ -25,6 +25,8 @@ async function explain(log: string | Buffer): Promise<string[]> {
   const { notes, events } = findConflict((await pageOf(log)).timeline)
   return [...notes, ...events.map(({ text }) => text)]
 }
+
+const bugLog = async (name: string) => readFileSync(await logBug(name, tempFolder()))
 
 const append = (server: number, term: number) => ({
   event: 'append',
@@ -189,8 +191,8 @@ test('a server that traces no change is drawn like one that traces them all', as
   expect([traced.isUntraced, muted.isUntraced]).toEqual([false, true])
 })
 
-/** Restarts server 0 with this volatile state, and runs until something fails. */
-async function explainRestart(part: Part, state: object, hasSnapshot: boolean) {
+/** Three running servers, and the lines that they log. */
+function loggedSimulation<S extends Server>(part: Part<S>) {
   const lines: string[] = []
   const simulation = new Simulation({
     part,
@@ -198,12 +200,18 @@ async function explainRestart(part: Part, state: object, hasSnapshot: boolean) {
     seed: 1,
     logger: (clock) => testLogger({ write: (line) => lines.push(line) }, 't', clock),
   })
+  simulation.startAll()
+  return { simulation, lines }
+}
+
+/** Restarts server 0 with this volatile state, and runs until something fails. */
+async function explainRestart(part: Part, state: object, hasSnapshot: boolean) {
+  const { simulation, lines } = loggedSimulation(part)
   const consensus = () => Object(simulation.server(0)).consensus ?? simulation.server(0)
   const submit = (count: number) => {
     for (let n = 0; n < count; n += 1) simulation.submit(simulation.leader() ?? -1, 'x')
     simulation.advance(100)
   }
-  simulation.startAll()
   simulation.advance(350)
   submit(3)
   if (hasSnapshot) simulation.machine(0).run(() => consensus().takeSnapshot())
@@ -296,14 +304,7 @@ test('a server’s first start is not called a restart', async () => {
 })
 
 test('a candidate that is ignored for the sake of a leader is logged', () => {
-  const lines: string[] = []
-  const simulation = new Simulation({
-    part: part7,
-    size: 3,
-    seed: 1,
-    logger: (clock) => testLogger({ write: (line) => lines.push(line) }, 't', clock),
-  })
-  simulation.startAll()
+  const { simulation, lines } = loggedSimulation(part7)
   simulation.advance(600)
   const leader = simulation.server(simulation.leader() ?? -1).consensus
   const args = {
@@ -317,12 +318,8 @@ test('a candidate that is ignored for the sake of a leader is logged', () => {
   expect(lines.filter((line) => line.includes('ignores candidate 7'))).toHaveLength(2)
 })
 
-test('an exception names its server, message and source line', {
-  tags: 'slow',
-}, async () => {
-  const [text = ''] = await explain(
-    readFileSync(await logBug('commit-beyond-log', tempFolder())),
-  )
+test('an exception names its server, message and source line', async () => {
+  const [text = ''] = await explain(await bugLog('commit-beyond-log'))
   const pattern =
     /^Server \d threw in commitUpTo \(src\/raft.ts:(\d+)\) while handling server \d’s AppendEntries/
   const line = Number(pattern.exec(text)?.[1])
@@ -333,18 +330,12 @@ test('an exception names its server, message and source line', {
 test.each([
   ['reply-before-sync', 'which it had stored, but not logged as persisted, before'],
   ['log-not-restored', 'which it had logged as persisted before'],
-])('the page of %s says what the crash lost', { tags: 'slow' }, async (bug, text) => {
-  expect(`${await explain(readFileSync(await logBug(bug, tempFolder())))}`).toContain(
-    text,
-  )
+])('the page of %s says what the crash lost', async (bug, text) => {
+  expect(`${await explain(await bugLog(bug))}`).toContain(text)
 })
 
-test('a storage failure shows its steps and restarts, and no cluster', {
-  tags: 'slow',
-}, async () => {
-  const { timeline } = await pageOf(
-    readFileSync(await logBug('torn-tail-left', tempFolder())),
-  )
+test('a storage failure shows its steps and restarts, and no cluster', async () => {
+  const { timeline } = await pageOf(await bugLog('torn-tail-left'))
   const steps = Array.from(timeline.event, (_, row) => timeline.message.at(row))
   expect(steps.slice(1, -1).join('; ')).toMatch(
     /^open .*power is lost.*; restart.*; save entry.*; restart/,
@@ -352,8 +343,8 @@ test('a storage failure shows its steps and restarts, and no cluster', {
   expect(timeline.header.lanes).toHaveLength(1)
 })
 
-test('a stall names what repeats', { tags: 'slow' }, async () => {
-  const texts = await explain(readFileSync(await logBug('next-not-moved', tempFolder())))
+test('a stall names what repeats', async () => {
+  const texts = await explain(await bugLog('next-not-moved'))
   expect(texts).toEqual([
     expect.stringMatching(/server \d never stored leader \d’s entry/),
     expect.stringMatching(

@@ -4,7 +4,7 @@ import {
   type Filters,
   NO_FILTERS,
 } from '../../../src/inspect/timeline/page/filter.ts'
-import { logOf, pageOf } from './logs.ts'
+import { timelineOf } from './logs.ts'
 
 const HEARTBEAT = { entries: [] }
 const ENTRY = { entries: [{ term: 1, command: 'x' }] }
@@ -38,7 +38,7 @@ async function show(
   filters: Partial<Filters> = {},
   chosen: number[] = [],
 ) {
-  const { timeline } = await pageOf(logOf(...events.flat()))
+  const timeline = await timelineOf(...events.flat())
   const all = { ...NO_FILTERS, foldLosses: true, ...filters }
   const { rows, losses, hidden } = applyFilters(timeline, all, null, chosen)
   const total = Object.values(hidden).reduce((sum, count) => sum + count, rows.length)

@@ -4,7 +4,7 @@ import { rowText } from '../../../src/inspect/timeline/page/labels.ts'
 import { beginFault } from '../../../src/sim/simulator/faults/index.ts'
 import { currentLeader, realLog } from '../logs/real-logs.ts'
 import { eventfulPage } from './eventful-page.ts'
-import { logOf, pageOf } from './logs.ts'
+import { logOf, pageOf, timelineOf } from './logs.ts'
 
 const START = { event: 'test-start', servers: 3 }
 const at = (server: number, role: string, term: number, event: string, more = {}) => ({
@@ -155,7 +155,7 @@ test('each of a test’s failures is listed at its own row', async () => {
   const check = { event: 'check', invariant: 'Log Matching' }
   const failuresIn = async (lines: object[], error: object) => {
     const end = { event: 'test-end', status: 'fail', error }
-    const { timeline } = await pageOf(logOf({ event: 'test-start' }, ...lines, end))
+    const timeline = await timelineOf({ event: 'test-start' }, ...lines, end)
     const texts = keyMoments(timeline).map(({ row, text }) => `${row} ${text}`)
     return [`opens at ${timeline.openingRow}`, ...texts]
   }
@@ -210,7 +210,7 @@ test('failed pre-votes are listed within one term, and with their last time', as
   const terms = [0, 1, 1, 1]
     .flatMap(preVote)
     .toSpliced(2, 0, at(0, 'Follower', 1, 'role'))
-  const { timeline } = await pageOf(logOf(START, ...terms))
+  const timeline = await timelineOf(START, ...terms)
   expect(keyMoments(timeline)).toMatchObject([
     {
       text: 'Server 0 asked for pre-votes 3 times, but stayed in term 1',
@@ -230,9 +230,7 @@ test('a server is called partitioned only for the pre-votes before the heal', as
     fault: { kind: 'partition', groups: [[0], [1, 2]] },
   }
   const heal = { event: 'fault', fault: { kind: 'heal' } }
-  const { timeline } = await pageOf(
-    logOf(START, partition, ...preVotes, heal, ...preVotes),
-  )
+  const timeline = await timelineOf(START, partition, ...preVotes, heal, ...preVotes)
   const texts = keyMoments(timeline).map(({ text }) => text)
   expect(texts.filter((text) => text.includes('pre-votes'))).toEqual([
     'Server 0, partitioned, asked for pre-votes 2 times, but stayed in term 0',
@@ -250,8 +248,11 @@ test('a group of operations spans them all, but none that the teardown cuts off'
       ...(event === 'return' && { outcome: 'done', ...more }),
     }))
   const cutOff = operation('c', { outcome: 'unknown', teardown: true })
-  const { timeline } = await pageOf(
-    logOf(START, ...operation('a'), ...operation('b'), ...cutOff),
+  const timeline = await timelineOf(
+    START,
+    ...operation('a'),
+    ...operation('b'),
+    ...cutOff,
   )
   expect(keyMoments(timeline)).toMatchObject([{ row: 2, lastRow: 4 }])
 })
@@ -264,21 +265,19 @@ test.each([
   'a reply that was still on its way isn’t called late: %s',
   async (role, term, cause) => {
     const vote = { term: 1, voteGranted: true }
-    const { timeline } = await pageOf(
-      logOf(
-        START,
-        at(0, 'Candidate', 1, 'role'),
-        at(0, 'Candidate', 1, 'send', rpc('1', 'RequestVote', 'request', { term: 1 })),
-        at(
-          0,
-          'Candidate',
-          1,
-          'send',
-          rpc('2', 'RequestVote', 'request', { term: 1 }, 0, 2),
-        ),
-        at(0, 'Candidate', 1, 'receive', rpc('1', 'RequestVote', 'reply', vote, 1, 0)),
-        ...(role ? [at(0, role, term, 'role')] : []),
+    const timeline = await timelineOf(
+      START,
+      at(0, 'Candidate', 1, 'role'),
+      at(0, 'Candidate', 1, 'send', rpc('1', 'RequestVote', 'request', { term: 1 })),
+      at(
+        0,
+        'Candidate',
+        1,
+        'send',
+        rpc('2', 'RequestVote', 'request', { term: 1 }, 0, 2),
       ),
+      at(0, 'Candidate', 1, 'receive', rpc('1', 'RequestVote', 'reply', vote, 1, 0)),
+      ...(role ? [at(0, role, term, 'role')] : []),
     )
     expect(timeline.header.analysis?.terms[0]?.cause).toBe(`no winner: ${cause}`)
   },
@@ -287,16 +286,14 @@ test.each([
 test('rows read as sentences, in old logs too', async () => {
   const command = '{"op":"append","key":"x","value":"once "}'
   const success = { term: 1, success: true, conflictTerm: 0, conflictIndex: 0 }
-  const { timeline } = await pageOf(
-    logOf(
-      at(0, 'Leader', 1, 'progress', { msg: 'peer 1: matchIndex 14, nextIndex 15' }),
-      at(0, 'Leader', 1, 'submit', {
-        index: 1,
-        command,
-        msg: `accepts entry 1: ${command}`,
-      }),
-      at(0, 'Leader', 1, 'receive', rpc('1', 'AppendEntries', 'reply', success)),
-    ),
+  const timeline = await timelineOf(
+    at(0, 'Leader', 1, 'progress', { msg: 'peer 1: matchIndex 14, nextIndex 15' }),
+    at(0, 'Leader', 1, 'submit', {
+      index: 1,
+      command,
+      msg: `accepts entry 1: ${command}`,
+    }),
+    at(0, 'Leader', 1, 'receive', rpc('1', 'AppendEntries', 'reply', success)),
   )
   expect([
     rowText(timeline, 0)[2],
@@ -311,15 +308,13 @@ test('rows read as sentences, in old logs too', async () => {
 
 test('a restarted process no longer leads, and a step down is not its disk write', async () => {
   const fault = (kind: string) => ({ event: 'fault', fault: { kind, peer: 2 } })
-  const { timeline } = await pageOf(
-    logOf(
-      { server: 2, event: 'send', role: 'Leader', term: 4 },
-      fault('crash'),
-      fault('restart'),
-      { server: 1, event: 'role', role: 'Leader', term: 5 },
-      { server: 1, event: 'persist', role: 'Follower', term: 6 },
-      { server: 1, event: 'role', role: 'Follower', term: 6 },
-    ),
+  const timeline = await timelineOf(
+    { server: 2, event: 'send', role: 'Leader', term: 4 },
+    fault('crash'),
+    fault('restart'),
+    { server: 1, event: 'role', role: 'Leader', term: 5 },
+    { server: 1, event: 'persist', role: 'Follower', term: 6 },
+    { server: 1, event: 'role', role: 'Follower', term: 6 },
   )
   expect(keyMoments(timeline).map(({ row, text }) => `${row} ${text}`)).toEqual([
     '0 Server 2 was already leader of term 4',

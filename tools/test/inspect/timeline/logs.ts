@@ -10,6 +10,11 @@ import {
   inflateBase64,
   type TimelineData,
 } from '../../../src/inspect/timeline/page/decode.ts'
+import {
+  type EventExplanation,
+  explainEvent,
+  parseEventFields,
+} from '../../../src/inspect/timeline/page/explanation.ts'
 import { RawLines } from '../../../src/inspect/timeline/page/raw-lines.ts'
 import { Timeline } from '../../../src/inspect/timeline/page/timeline.ts'
 import { tempFolder } from '../../support/temp-folder.ts'
@@ -18,6 +23,11 @@ import { tempFolder } from '../../support/temp-folder.ts'
 export function logOf(...lines: object[]): string {
   const full = lines.map((line, i) => ({ level: 30, time: i, test: 'a test', ...line }))
   return `${full.map((line) => JSON.stringify(line)).join('\n')}\n`
+}
+
+/** The line of a server that wins a term. */
+export function leader(server: number, term: number) {
+  return { event: 'role', role: 'Leader', server, term, msg: 'leads' }
 }
 
 export function logInput(text: string | Buffer, name = 'The log') {
@@ -29,6 +39,15 @@ export function write(
   options: Partial<WriteOptions> = {},
 ): Promise<WrittenTimelines> {
   return writeTimelines({ inputs: [logInput(text)], outDir: tempFolder(), ...options })
+}
+
+/** Like `write`, for several logs by name. */
+export function writeAll(
+  files: Record<string, string | Buffer>,
+  options: Partial<WriteOptions> = {},
+): Promise<WrittenTimelines> {
+  const inputs = Object.entries(files).map(([name, text]) => logInput(text, name))
+  return writeTimelines({ inputs, outDir: tempFolder(), ...options })
 }
 
 export interface DecodedPage {
@@ -57,4 +76,21 @@ export async function pageOf(
 ): Promise<DecodedPage> {
   const { pages } = await write(text, options)
   return readPage(pages[0]?.file ?? '')
+}
+
+/** The timeline of a test log with these lines. */
+export async function timelineOf(...lines: object[]): Promise<Timeline> {
+  return (await pageOf(logOf(...lines))).timeline
+}
+
+export function everyRow({ rows }: Timeline): number[] {
+  return Array.from({ length: rows }, (_, row) => row)
+}
+
+/** Explains a row by its own line, without the request behind a reply. */
+export async function explainRow(
+  { timeline, raw }: DecodedPage,
+  row: number,
+): Promise<EventExplanation> {
+  return explainEvent(timeline, row, parseEventFields(await raw.line(row)), null)
 }

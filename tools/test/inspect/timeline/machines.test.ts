@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { electionAt } from '../../../src/inspect/timeline/page/facts/elections.ts'
 import { keyMoments } from '../../../src/inspect/timeline/page/key-moments.ts'
 import { formatJson } from '../../../src/inspect/timeline/report.ts'
-import { logOf, pageOf, write } from './logs.ts'
+import { logOf, timelineOf, write } from './logs.ts'
 
 const START = { event: 'test-start', servers: 2, machines: true }
 
@@ -39,7 +39,7 @@ test('votes and members go by server ID, whatever the machine', async () => {
   const [first, second, third] = [on(0, 5), on(1, 6), on(2, 0)]
   const lines = [first.starts(), second.starts(), third.starts(), second.votes(1, 5)]
   lines.push(...(GRANT as never[]), first.leads(1))
-  const { timeline } = await pageOf(logOf(START, ...lines))
+  const timeline = await timelineOf(START, ...lines)
   expect(keyMoments(timeline).map(({ text }) => text)).toEqual([
     'Machine 2 started, but never saw itself become a member',
     'Machine 0 became leader of term 1',
@@ -60,7 +60,7 @@ test('a second cluster may reuse a term, and deposes nobody', async () => {
     leaders: ['a', 'b', 'b', 'b'].map((cluster) => ({ cluster })),
     violations: [],
   })
-  const { timeline } = await pageOf(logOf(START, ...lines))
+  const timeline = await timelineOf(START, ...lines)
   expect(timeline.deposedIn(timeline.laneOfServer(0))).toEqual([])
   expect(keyMoments(timeline)[1]?.text).toBe(
     'Machine 1 became leader of term 1 in cluster b',

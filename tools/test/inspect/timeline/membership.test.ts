@@ -1,12 +1,8 @@
 /** How the timeline shows membership changes. */
 import { expect, test } from 'vitest'
-import {
-  explainEvent,
-  parseEventFields,
-} from '../../../src/inspect/timeline/page/explanation.ts'
 import { rowText } from '../../../src/inspect/timeline/page/labels.ts'
 import { NONE, type Timeline } from '../../../src/inspect/timeline/page/timeline.ts'
-import { logOf, pageOf } from './logs.ts'
+import { explainRow, logOf, pageOf } from './logs.ts'
 
 const members = (...ids: number[]) => ids.map((id) => ({ id, address: `server-${id}` }))
 
@@ -112,10 +108,8 @@ test('a configuration entry has the same description in an RPC as in the log', a
 })
 
 test('a leader that removes itself is left out of the quorum, and steps down', async () => {
-  const { timeline, raw } = await pageOf(LOG)
-  const explanation = async (row: number) =>
-    explainEvent(timeline, row, parseEventFields(await raw.line(row)), null)
-  const commit = await explanation(8)
+  const page = await pageOf(LOG)
+  const commit = await explainRow(page, 8)
   expect(commit.counted).toEqual([
     { id: 1, isIn: true },
     { id: 2, isIn: true },
@@ -124,8 +118,12 @@ test('a leader that removes itself is left out of the quorum, and steps down', a
     'It believed that servers 1 and 2 had entry 3 (matchIndex): 2 of 2 members, ' +
       'not counting itself (it is not a member).',
   )
-  expect((await explanation(9)).rule?.title).toBe('Leaders: step down after removal')
-  expect((await explanation(5)).rule?.title).toBe('A new configuration takes effect')
+  expect((await explainRow(page, 9)).rule?.title).toBe(
+    'Leaders: step down after removal',
+  )
+  expect((await explainRow(page, 5)).rule?.title).toBe(
+    'A new configuration takes effect',
+  )
 })
 
 test.each([7, 'all', {}, [null], [{ id: 1 }], ['<b>']])(
@@ -134,15 +132,10 @@ test.each([7, 'all', {}, [null], [{ id: 1 }], ['<b>']])(
     const entries = [{ index: 2, term: 1, configuration: { members: malformed } }]
     const state = { members: malformed, lastLogIndex: 2 }
     const bad = { event: 'append', server: 0, term: 1, entries, state, msg: 'm' }
-    const { timeline, raw } = await pageOf(logOf(bad, bad))
+    const page = await pageOf(logOf(bad, bad))
+    const { timeline } = page
     for (const row of [0, 1]) {
-      const explanation = explainEvent(
-        timeline,
-        row,
-        parseEventFields(await raw.line(row)),
-        null,
-      )
-      expect(explanation.counted).toEqual([])
+      expect((await explainRow(page, row)).counted).toEqual([])
       expect(timeline.standingChangedAt(timeline.lane[row] ?? NONE, row)).not.toBe(
         'member',
       )

@@ -1,16 +1,12 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import {
-  explainEvent,
-  parseEventFields,
-} from '../../../src/inspect/timeline/page/explanation.ts'
 import { durationText } from '../../../src/inspect/timeline/page/format-numbers.ts'
 import { abbreviate } from '../../../src/inspect/timeline/page/labels.ts'
 import { RowLayout } from '../../../src/inspect/timeline/page/layout.ts'
 import { MemberIds } from '../../../src/inspect/timeline/page/member-ids.ts'
 import { MemberHashes } from '../../../src/inspect/timeline/write/member-hashes.ts'
 import { seeded } from '../../../src/sim/harness/seeded.ts'
-import { logOf, pageOf } from './logs.ts'
+import { explainRow, logOf, pageOf } from './logs.ts'
 
 const HOUR = 3_600_000
 
@@ -54,11 +50,10 @@ test('a hash is replaced by a member name only if it identifies that member', ()
 
 test('Figure 3 explains its own invariants, but not ours or a Go assertion', async () => {
   const sourceOfRule = async (log: string) => {
-    const { timeline, raw } = await pageOf(log)
-    const row = timeline.openingRow
-    expect(timeline.eventName(row)).toBe('check')
-    return explainEvent(timeline, row, parseEventFields(await raw.line(row)), null).rule
-      ?.paper
+    const page = await pageOf(log)
+    const row = page.timeline.openingRow
+    expect(page.timeline.eventName(row)).toBe('check')
+    return (await explainRow(page, row)).rule?.paper
   }
   const go = '=== RUN   TestA\n    a_test.go:9: got 1, want 2\n--- FAIL: TestA (0.01s)\n'
   expect(await sourceOfRule(go)).toBeUndefined()
@@ -77,8 +72,7 @@ test.each([
 ])('%s with %o is explained by “%s”', async (method, args, phrase) => {
   const rpc = { id: '1', method, kind: 'request', from: 1, to: 0, args }
   const log = logOf({ event: 'receive', server: 0, rpc })
-  const { timeline } = await pageOf(log)
-  const { knew } = explainEvent(timeline, 0, parseEventFields(log), null)
+  const { knew } = await explainRow(await pageOf(log), 0)
   expect(knew.join(' ')).toContain(phrase)
 })
 

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { KNOWN_EVENTS } from '../../../src/base/testlog/event.ts'
 import { columnText, rowText } from '../../../src/inspect/timeline/page/labels.ts'
-import { logOf, pageOf } from './logs.ts'
+import { timelineOf } from './logs.ts'
 
 const FULL_MESSAGE = 'the full message, which is too long for a column'
 const testStart = { event: 'test-start', servers: 3, seed: 1 }
@@ -10,7 +10,7 @@ const serverStart = { event: 'start', server: 0, term: 0, role: 'Follower' }
 
 async function labelsFor(...events: object[]): Promise<string[]> {
   const lines = events.map((event) => ({ msg: FULL_MESSAGE, ...event }))
-  const { timeline } = await pageOf(logOf(...lines))
+  const timeline = await timelineOf(...lines)
   return lines.map((_, row) => rowText(timeline, row)[0])
 }
 
@@ -147,7 +147,7 @@ const DETAIL_CASES: readonly Case[] = [
 
 test('a label’s detail says what the label and the badge don’t', async () => {
   const events = DETAIL_CASES.map(([event]) => ({ server: 0, term: 2, ...event }))
-  const { timeline } = await pageOf(logOf(serverStart, ...events))
+  const timeline = await timelineOf(serverStart, ...events)
   const details = events.map((_, i) => columnText(timeline, i + 1)[1])
   expect(details).toEqual(DETAIL_CASES.map(([, text]) => text))
 })
@@ -183,15 +183,13 @@ test('a reply says which request it is for, and shows its conflict hint', async 
     ...{ event: 'receive', server: 0, term: 2, time },
     rpc: { id, method: 'AppendEntries', kind: 'reply', from: 1, to: 0, args },
   })
-  const { timeline } = await pageOf(
-    logOf(
-      request('a', 0, { prevLogIndex: 3, prevLogTerm: 2, ...entries(4, 5) }),
-      reply('a', 5, { success: false, conflictIndex: 2, conflictTerm: 1 }),
-      request('b', 10, { prevLogIndex: 1, prevLogTerm: 1, ...entries(2) }),
-      request('c', 60, { prevLogIndex: 1, prevLogTerm: 1, ...entries(2, 3) }),
-      reply('c', 65, { success: true }),
-      reply('b', 90, { success: true }),
-    ),
+  const timeline = await timelineOf(
+    request('a', 0, { prevLogIndex: 3, prevLogTerm: 2, ...entries(4, 5) }),
+    reply('a', 5, { success: false, conflictIndex: 2, conflictTerm: 1 }),
+    request('b', 10, { prevLogIndex: 1, prevLogTerm: 1, ...entries(2) }),
+    request('c', 60, { prevLogIndex: 1, prevLogTerm: 1, ...entries(2, 3) }),
+    reply('c', 65, { success: true }),
+    reply('b', 90, { success: true }),
   )
   const texts = (row: number) => [
     columnText(timeline, row)[1],

@@ -1,11 +1,7 @@
 /** Snapshots in the timeline: compacted logs and InstallSnapshot messages. */
 import { expect, test } from 'vitest'
-import {
-  explainEvent,
-  parseEventFields,
-} from '../../../src/inspect/timeline/page/explanation.ts'
 import { summarizeEvent } from '../../../src/inspect/timeline/write/event-summary.ts'
-import { logOf, pageOf } from './logs.ts'
+import { explainRow, logOf, pageOf, timelineOf } from './logs.ts'
 
 const start = { event: 'test-start', servers: 2 }
 const entries = (first: number, last: number) =>
@@ -21,16 +17,14 @@ const installEvent = {
 }
 
 test('after installing a snapshot, a follower’s log matches the leader’s', async () => {
-  const { timeline } = await pageOf(
-    logOf(
-      start,
-      { event: 'append', server: 0, entries: entries(1, 3) },
-      // This entry was never committed.
-      { event: 'append', server: 1, entries: [{ index: 1, term: 0, command: 'x' }] },
-      installEvent,
-      { event: 'append', server: 0, entries: entries(4, 4) },
-      { event: 'append', server: 1, entries: entries(4, 4) },
-    ),
+  const timeline = await timelineOf(
+    start,
+    { event: 'append', server: 0, entries: entries(1, 3) },
+    // This entry was never committed.
+    { event: 'append', server: 1, entries: [{ index: 1, term: 0, command: 'x' }] },
+    installEvent,
+    { event: 'append', server: 0, entries: entries(4, 4) },
+    { event: 'append', server: 1, entries: entries(4, 4) },
   )
   const laneOf = (id: number) => timeline.laneOfServer(id)
   expect(timeline.snapshot(laneOf(1), 3).log).toBe(timeline.snapshot(laneOf(0), 3).log)
@@ -38,9 +32,11 @@ test('after installing a snapshot, a follower’s log matches the leader’s', a
 })
 
 test('an entry that appears in no log is labeled as being in a snapshot', async () => {
-  const { timeline } = await pageOf(
-    logOf(start, installEvent, { event: 'append', server: 1, entries: entries(4, 4) }),
-  )
+  const timeline = await timelineOf(start, installEvent, {
+    event: 'append',
+    server: 1,
+    entries: entries(4, 4),
+  })
   const { log } = timeline.snapshot(timeline.laneOfServer(1), 2)
   const [before, last] = timeline.entries(log, 3, 4)
   expect(before).toMatchObject({ index: 3, term: 1, command: 'in a snapshot' })
@@ -49,8 +45,10 @@ test('an entry that appears in no log is labeled as being in a snapshot', async 
 
 test('a snapshot event without state leaves the log unchanged', async () => {
   const { state: _, ...stateless } = installEvent
-  const { timeline } = await pageOf(
-    logOf(start, { event: 'append', server: 1, entries: entries(1, 2) }, stateless),
+  const timeline = await timelineOf(
+    start,
+    { event: 'append', server: 1, entries: entries(1, 2) },
+    stateless,
   )
   const lane = timeline.laneOfServer(1)
   expect(timeline.snapshot(lane, 2).log).toBe(timeline.snapshot(lane, 1).log)
@@ -118,21 +116,10 @@ test('a chunk’s explanation says whether the snapshot has anything new', async
     },
   }
   const explainAtCommit = async (commitIndex: number) => {
-    const { timeline, raw } = await pageOf(
-      logOf(
-        start,
-        {
-          event: 'start',
-          server: 1,
-          term: 3,
-          role: 'Follower',
-          state: { commitIndex, votedFor: null },
-        },
-        arrival,
-      ),
-    )
-    const row = timeline.rows - 1
-    return explainEvent(timeline, row, parseEventFields(await raw.line(row)), null).knew
+    const state = { commitIndex, votedFor: null }
+    const boot = { event: 'start', server: 1, term: 3, role: 'Follower', state }
+    const page = await pageOf(logOf(start, boot, arrival))
+    return (await explainRow(page, 2)).knew
   }
   const prefix = 'The snapshot covers the log through entry 52 of term 2'
   expect(await explainAtCommit(30)).toContain(

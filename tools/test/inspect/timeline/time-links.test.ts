@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { rowAtTime } from '../../../src/inspect/timeline/page/key-moments.ts'
 import { seeded } from '../../../src/sim/harness/seeded.ts'
-import { logOf, pageOf } from './logs.ts'
+import { timelineOf } from './logs.ts'
 
 const BEFORE_MIDNIGHT = Date.UTC(2025, 0, 1, 23, 59, 58)
 
@@ -13,9 +13,7 @@ test.each([0, BEFORE_MIDNIGHT, BEFORE_MIDNIGHT + 0.001, BEFORE_MIDNIGHT + 0.999]
     const lines = [0, 1, 50, 150, 999, ...micros]
       .sort((a, b) => a - b)
       .map((each) => ({ time: start + each / 1000 }))
-    const { timeline } = await pageOf(
-      logOf({ time: start, event: 'test-start' }, ...lines),
-    )
+    const timeline = await timelineOf({ time: start, event: 'test-start' }, ...lines)
     const { clock } = timeline
     expect(clock.isWallClock).toBe(start > 0)
     for (let row = 0; row < timeline.rows; row += 1) {
@@ -28,6 +26,6 @@ test.each([0, BEFORE_MIDNIGHT, BEFORE_MIDNIGHT + 0.001, BEFORE_MIDNIGHT + 0.999]
 
 test('a time links to its row even if a server’s lines arrived late', async () => {
   const times = [0, 10, 11, 12, 13, 3, 4, 14]
-  const { timeline } = await pageOf(logOf(...times.map((time) => ({ time }))))
+  const timeline = await timelineOf(...times.map((time) => ({ time })))
   expect(times.map((ms) => timeline.times[rowAtTime(timeline, ms)])).toEqual(times)
 })

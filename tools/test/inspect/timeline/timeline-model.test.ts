@@ -23,7 +23,7 @@ import { UNRECOGNIZED } from '../../../src/inspect/timeline/page-format.ts'
 import { slugify } from '../../../src/inspect/timeline/write/file-names.ts'
 import { eventfulLog, realLog } from '../logs/real-logs.ts'
 import { eventfulPage } from './eventful-page.ts'
-import { logOf, pageOf } from './logs.ts'
+import { type DecodedPage, everyRow, logOf, pageOf, timelineOf } from './logs.ts'
 
 const start = { event: 'test-start', servers: 3 }
 const ROW_HEIGHT = 26
@@ -33,24 +33,18 @@ function message(event: string, fields: object, server: number, kind = 'request'
   return { event, server, rpc, msg: event }
 }
 
-function everyRow({ rows }: Timeline): number[] {
-  return Array.from({ length: rows }, (_, row) => row)
-}
-
 describe('messages', () => {
   test('are linked to their arrivals when reordered, duplicated or lost', async () => {
-    const { timeline } = await pageOf(
-      logOf(
-        start,
-        message('send', { id: 'a' }, 0),
-        message('send', { id: 'b' }, 0),
-        message('receive', { id: 'b' }, 1),
-        message('receive', { id: 'a' }, 1),
-        message('receive', { id: 'a' }, 1),
-        message('send', { id: 'c' }, 0),
-        { ...message('drop', { id: 'c' }, 0), reason: 'no link' },
-        message('send', { id: 'd' }, 0),
-      ),
+    const timeline = await timelineOf(
+      start,
+      message('send', { id: 'a' }, 0),
+      message('send', { id: 'b' }, 0),
+      message('receive', { id: 'b' }, 1),
+      message('receive', { id: 'a' }, 1),
+      message('receive', { id: 'a' }, 1),
+      message('send', { id: 'c' }, 0),
+      { ...message('drop', { id: 'c' }, 0), reason: 'no link' },
+      message('send', { id: 'd' }, 0),
     )
     const arrows = messageArrows(timeline, everyRow(timeline))
     expect(arrows.map((a) => `${a.fromRow}>${a.toRow} ${a.end}`)).toEqual([
@@ -65,37 +59,35 @@ describe('messages', () => {
   test('a duplicated request gets two separate reply arrows', async () => {
     const reply = (event: string, server: number) =>
       message(event, { id: 'a', from: 1, to: 0 }, server, 'reply')
-    const { timeline } = await pageOf(
-      logOf(
-        start,
-        message('send', { id: 'a' }, 0),
-        message('receive', { id: 'a' }, 1),
-        reply('send', 1),
-        message('receive', { id: 'a' }, 1),
-        reply('send', 1),
-        reply('receive', 0),
-        reply('receive', 0),
-      ),
+    const timeline = await timelineOf(
+      start,
+      message('send', { id: 'a' }, 0),
+      message('receive', { id: 'a' }, 1),
+      reply('send', 1),
+      message('receive', { id: 'a' }, 1),
+      reply('send', 1),
+      reply('receive', 0),
+      reply('receive', 0),
     )
     const replies = messageArrows(timeline, everyRow(timeline)).filter((a) => a.isReply)
     expect(replies.map((a) => `${a.fromRow}>${a.toRow}`)).toEqual(['3>6', '5>7'])
   })
 
   test('an arrival logged before its send is still linked to it', async () => {
-    const { timeline } = await pageOf(
-      logOf(start, message('receive', { id: 'a' }, 1), message('send', { id: 'a' }, 0)),
+    const timeline = await timelineOf(
+      start,
+      message('receive', { id: 'a' }, 1),
+      message('send', { id: 'a' }, 0),
     )
     expect([timeline.otherEnd[1], timeline.otherEnd[2]]).toEqual([2, 1])
   })
 
   test('an RPC ID reused after a restart counts as a new RPC', async () => {
-    const { timeline } = await pageOf(
-      logOf(
-        start,
-        message('send', { id: '0-1' }, 0),
-        message('send', { id: '0-1' }, 0),
-        message('receive', { id: '0-1' }, 1),
-      ),
+    const timeline = await timelineOf(
+      start,
+      message('send', { id: '0-1' }, 0),
+      message('send', { id: '0-1' }, 0),
+      message('receive', { id: '0-1' }, 1),
     )
     expect(timeline.otherEnd[1]).toBe(-1)
     expect(timeline.otherEnd[3]).toBe(2)
@@ -115,16 +107,14 @@ describe('a deposed leader', () => {
       .join('')
 
   test('is marked from the election in a higher term until it steps down', async () => {
-    const { timeline } = await pageOf(
-      logOf(
-        start,
-        role(0, 'Leader', 1),
-        role(1, 'Candidate', 2),
-        role(1, 'Leader', 2),
-        role(2, 'Follower', 2),
-        role(0, 'Follower', 2),
-        role(0, 'Leader', 3),
-      ),
+    const timeline = await timelineOf(
+      start,
+      role(0, 'Leader', 1),
+      role(1, 'Candidate', 2),
+      role(1, 'Leader', 2),
+      role(2, 'Follower', 2),
+      role(0, 'Follower', 2),
+      role(0, 'Leader', 3),
     )
     expect(deposedPattern(timeline, 1)).toBe('0001100')
     expect(deposedPattern(timeline, 2)).toBe('0000001')
@@ -132,8 +122,11 @@ describe('a deposed leader', () => {
   })
 
   test('is marked immediately if a higher term already had a leader', async () => {
-    const { timeline } = await pageOf(
-      logOf(start, role(0, 'Leader', 5), role(1, 'Leader', 4), role(1, 'Follower', 5)),
+    const timeline = await timelineOf(
+      start,
+      role(0, 'Leader', 5),
+      role(1, 'Leader', 4),
+      role(1, 'Follower', 5),
     )
     expect(deposedPattern(timeline, 1)).toBe('0000')
     expect(deposedPattern(timeline, 2)).toBe('0010')
@@ -141,8 +134,11 @@ describe('a deposed leader', () => {
 
   test('is not marked after it crashes', async () => {
     const crash = { event: 'fault', fault: { kind: 'crash', peer: 0 } }
-    const { timeline } = await pageOf(
-      logOf(start, role(0, 'Leader', 1), crash, role(1, 'Leader', 2)),
+    const timeline = await timelineOf(
+      start,
+      role(0, 'Leader', 1),
+      crash,
+      role(1, 'Leader', 2),
     )
     expect(deposedPattern(timeline, 1)).toBe('0000')
   })
@@ -157,14 +153,12 @@ describe('state', () => {
   })
 
   test('the log at each row reflects the appends and truncations so far', async () => {
-    const { timeline } = await pageOf(
-      logOf(
-        start,
-        append(0, entry(1, 1), entry(2, 1), entry(3, 1)),
-        { event: 'truncate', server: 0, index: 2 },
-        append(0, entry(2, 2)),
-        append(1, entry(1, 1), entry(2, 2)),
-      ),
+    const timeline = await timelineOf(
+      start,
+      append(0, entry(1, 1), entry(2, 1), entry(3, 1)),
+      { event: 'truncate', server: 0, index: 2 },
+      append(0, entry(2, 2)),
+      append(1, entry(1, 1), entry(2, 2)),
     )
     const terms = (row: number, lane = 1) =>
       timeline.entries(timeline.logAt(lane, row), 1, 9).map(({ term }) => term)
@@ -174,19 +168,17 @@ describe('state', () => {
   })
 
   test('a crash clears volatile state, and a restart restores the log', async () => {
-    const { timeline } = await pageOf(
-      logOf(
-        start,
-        {
-          ...append(0, entry(1, 1)),
-          role: 'Leader',
-          term: 1,
-          state: { commitIndex: 1 },
-        },
-        { event: 'fault', fault: { kind: 'crash', peer: 0 } },
-        { event: 'fault', fault: { kind: 'restart', peer: 0 } },
-        append(0, entry(1, 1)),
-      ),
+    const timeline = await timelineOf(
+      start,
+      {
+        ...append(0, entry(1, 1)),
+        role: 'Leader',
+        term: 1,
+        state: { commitIndex: 1 },
+      },
+      { event: 'fault', fault: { kind: 'crash', peer: 0 } },
+      { event: 'fault', fault: { kind: 'restart', peer: 0 } },
+      append(0, entry(1, 1)),
     )
     expect(timeline.snapshot(1, 2)).toEqual({ role: 4, term: 1, state: {}, log: 0 })
     expect(timeline.entry(timeline.snapshot(1, 4).log).index).toBe(1)
@@ -197,14 +189,12 @@ describe('state', () => {
 
   test('a server that restarts in the same state gets its role and log back', async () => {
     const state = { lastLogIndex: 1, lastLogTerm: 1 }
-    const { timeline } = await pageOf(
-      logOf(
-        start,
-        { ...append(0, entry(1, 1)), role: 'Follower', term: 1, state },
-        { event: 'fault', fault: { kind: 'crash', peer: 0 } },
-        { event: 'fault', fault: { kind: 'restart', peer: 0 } },
-        { event: 'timer', server: 0, role: 'Follower', term: 1, state },
-      ),
+    const timeline = await timelineOf(
+      start,
+      { ...append(0, entry(1, 1)), role: 'Follower', term: 1, state },
+      { event: 'fault', fault: { kind: 'crash', peer: 0 } },
+      { event: 'fault', fault: { kind: 'restart', peer: 0 } },
+      { event: 'timer', server: 0, role: 'Follower', term: 1, state },
     )
     expect(timeline.changes[1]).toEqual([1, 2, 4])
     expect(timeline.logAt(1, 4)).toBe(timeline.logAt(1, 1))
@@ -212,18 +202,16 @@ describe('state', () => {
 
   test('each link stays slow until its own fault is cleared', async () => {
     const fault = (fault: object) => ({ event: 'fault', fault })
-    const { timeline } = await pageOf(
-      logOf(
-        start,
-        append(0, entry(1, 1)),
-        fault({ kind: 'slow-link', from: 0, to: 1, bytesPerSecond: 1000 }),
-        fault({ kind: 'slow-link', from: 0, to: 2, bytesPerSecond: 1000 }),
-        fault({ kind: 'slow-disk', peer: 0, syncMs: 20 }),
-        fault({ kind: 'fast-link', from: 0, to: 1 }),
-        fault({ kind: 'slow-machine', peer: 0, entriesPerSecond: 1000 }),
-        fault({ kind: 'fast-disk', peer: 0 }),
-        fault({ kind: 'fast-machine', peer: 0 }),
-      ),
+    const timeline = await timelineOf(
+      start,
+      append(0, entry(1, 1)),
+      fault({ kind: 'slow-link', from: 0, to: 1, bytesPerSecond: 1000 }),
+      fault({ kind: 'slow-link', from: 0, to: 2, bytesPerSecond: 1000 }),
+      fault({ kind: 'slow-disk', peer: 0, syncMs: 20 }),
+      fault({ kind: 'fast-link', from: 0, to: 1 }),
+      fault({ kind: 'slow-machine', peer: 0, entriesPerSecond: 1000 }),
+      fault({ kind: 'fast-disk', peer: 0 }),
+      fault({ kind: 'fast-machine', peer: 0 }),
     )
     const spans = timeline.header.faults.map(({ label, fromRow, toRow }) => {
       return `${label}, ${fromRow} to ${toRow}`
@@ -266,6 +254,16 @@ describe('state', () => {
 describe('filters', () => {
   const filterRows = (timeline: Timeline, filters: Partial<Filters>) =>
     applyFilters(timeline, { ...NO_FILTERS, ...filters })
+
+  /** The rows that the search box finds, by text or by field. */
+  async function search(
+    { timeline, raw }: DecodedPage,
+    text: string,
+  ): Promise<number[]> {
+    const query = fieldQuery(text)
+    const fields = query === null ? null : await raw.find(query)
+    return [...applyFilters(timeline, { ...NO_FILTERS, text }, fields).found]
+  }
 
   test.each([
     ['is marked', eventfulPage],
@@ -313,16 +311,14 @@ describe('filters', () => {
     const heartbeat = { args: { entries: [], leaderCommit: 1 } }
     const on = (server: number, event: string) => ({ server, event, msg: event })
     const isShown = async (success: boolean, handled: object[], after: object[]) => {
-      const { timeline } = await pageOf(
-        logOf(
-          start,
-          message('send', { id: '1', ...heartbeat }, 0),
-          message('receive', { id: '1', ...heartbeat }, 1),
-          ...handled,
-          message('send', { id: '1', ...reply(success) }, 1, 'reply'),
-          message('receive', { id: '1', ...reply(success) }, 0, 'reply'),
-          ...after,
-        ),
+      const timeline = await timelineOf(
+        start,
+        message('send', { id: '1', ...heartbeat }, 0),
+        message('receive', { id: '1', ...heartbeat }, 1),
+        ...handled,
+        message('send', { id: '1', ...reply(success) }, 1, 'reply'),
+        message('receive', { id: '1', ...reply(success) }, 0, 'reply'),
+        ...after,
       )
       return filterRows(timeline, { hideHeartbeats: true }).rows.includes(2)
     }
@@ -389,7 +385,7 @@ describe('filters', () => {
   ])('the field search %s matches whole values', async (text, rows) => {
     const note = { event: 'note', server: 0 }
     const state = { matchIndex: { 1: 4, 2: 41 }, members: [0, 12], votedFor: null }
-    const { timeline, raw } = await pageOf(
+    const page = await pageOf(
       logOf(
         start,
         message('send', { id: 'a', args: { leaderCommit: 1, offset: -1, term: 2 } }, 0),
@@ -407,21 +403,16 @@ describe('filters', () => {
         { ...note, key: 'k1 é', command: JSON.stringify({ op: 'put' }) },
       ),
     )
-    const query = fieldQuery(text)
-    const fields = query === null ? null : await raw.find(query)
-    const { found } = applyFilters(timeline, { ...NO_FILTERS, text }, fields)
-    expect([...found]).toEqual(rows)
+    expect(await search(page, text)).toEqual(rows)
   })
 
   test('a search or a link brings back any row that is hidden by default', async () => {
-    const { timeline } = await pageOf(
-      logOf(
-        start,
-        message('send', { id: '1', args: { entries: [] } }, 0),
-        message('receive', { id: '1', args: { entries: [] } }, 1),
-        { event: UNRECOGNIZED, server: 0, msg: 'mumbles' },
-        { event: 'note', server: 0, msg: 'stops', teardown: true },
-      ),
+    const timeline = await timelineOf(
+      start,
+      message('send', { id: '1', args: { entries: [] } }, 0),
+      message('receive', { id: '1', args: { entries: [] } }, 1),
+      { event: UNRECOGNIZED, server: 0, msg: 'mumbles' },
+      { event: 'note', server: 0, msg: 'stops', teardown: true },
     )
     const defaults = { ...defaultFilters(timeline), hideHeartbeats: true }
     const rowsWith = (filters: Partial<Filters>, chosen: number[] = []) => [
@@ -456,7 +447,7 @@ describe('filters', () => {
     ['1234.600', []],
   ])('search finds "%s" as the rows show it', async (text, rows) => {
     const leader = { server: 1, role: 'Leader', term: 7 }
-    const { timeline, raw } = await pageOf(
+    const page = await pageOf(
       logOf(
         { ...start, time: 0 },
         { time: 1234, event: 'note', msg: 'waits', server: 0 },
@@ -473,10 +464,7 @@ describe('filters', () => {
         },
       ),
     )
-    const query = fieldQuery(text)
-    const fields = query === null ? null : await raw.find(query)
-    const { found } = applyFilters(timeline, { ...NO_FILTERS, text }, fields)
-    expect([...found]).toEqual(rows)
+    expect(await search(page, text)).toEqual(rows)
   })
 
   test('a match cannot span two strings', () => {
@@ -496,18 +484,19 @@ describe('an event anchor', () => {
   }
 
   test('matches in another run by server, kind and role, then by time', async () => {
-    const { timeline: before } = await pageOf(
-      logOf(start, role(0, 5, 'Candidate'), role(0, 50, 'Leader'), send(0, 60, 'a')),
+    const before = await timelineOf(
+      start,
+      role(0, 5, 'Candidate'),
+      role(0, 50, 'Leader'),
+      send(0, 60, 'a'),
     )
-    const { timeline: after } = await pageOf(
-      logOf(
-        start,
-        role(0, 10, 'Leader'),
-        role(0, 20, 'Follower'),
-        role(0, 30, 'Leader'),
-        role(1, 50, 'Leader'),
-        role(0, 51, 'Dead'),
-      ),
+    const after = await timelineOf(
+      start,
+      role(0, 10, 'Leader'),
+      role(0, 20, 'Follower'),
+      role(0, 30, 'Leader'),
+      role(1, 50, 'Leader'),
+      role(0, 51, 'Dead'),
     )
     const nearestRow = (row: number) => findNearestRow(after, anchorForRow(before, row))
     expect(nearestRow(2)).toBe(3)
@@ -518,8 +507,12 @@ describe('an event anchor', () => {
   })
 
   test('resolves to the same row in the same run, even among simultaneous events', async () => {
-    const { timeline } = await pageOf(
-      logOf(start, send(0, 1, 'a'), send(0, 1, 'b'), send(0, 1, 'c'), send(0, 2, 'd')),
+    const timeline = await timelineOf(
+      start,
+      send(0, 1, 'a'),
+      send(0, 1, 'b'),
+      send(0, 1, 'c'),
+      send(0, 2, 'd'),
     )
     for (const row of everyRow(timeline)) {
       expect(findNearestRow(timeline, anchorForRow(timeline, row))).toBe(row)
@@ -557,9 +550,7 @@ describe('layout', () => {
     expect(layout.positionOf(2)).toBe(2)
   })
 
-  test('ten million rows scroll to the end within the browser’s height limit', {
-    tags: 'slow',
-  }, () => {
+  test('ten million rows scroll to the end within the browser’s height limit', () => {
     const many = new Int32Array(10_000_000).map((_, row) => row)
     const layout = new RowLayout(many, new Float64Array(many.length), 'even', ROW_HEIGHT)
     const viewport = 800
@@ -592,7 +583,7 @@ describe('client events', () => {
 
   test('go in a separate lane for each client', async () => {
     const invocations = [101, 100].map((client) => ({ ...invocation, client }))
-    const { timeline } = await pageOf(logOf(start, ...invocations))
+    const timeline = await timelineOf(start, ...invocations)
     const lanes = [...timeline.lane].slice(1).map((lane) => timeline.header.lanes[lane])
     expect(lanes).toEqual([
       { kind: 'client', id: 101, label: '101' },
@@ -607,7 +598,7 @@ describe('client events', () => {
       ...invocation,
       client: 100 + i,
     }))
-    const { timeline } = await pageOf(logOf(start, ...invocations))
+    const timeline = await timelineOf(start, ...invocations)
     const lanes = timeline.header.lanes.filter(({ kind }) => kind === 'client')
     expect(lanes.map(({ id }) => id)).toEqual([-1])
     expect([1, 6].map((row) => timeline.clientAt(row))).toEqual([100, 105])
@@ -617,15 +608,13 @@ describe('client events', () => {
 
   test('form an operation from invocation to return', async () => {
     const done = { ...returnEvent, outcome: 'done', answer: { version: 3 } }
-    const { timeline } = await pageOf(
-      logOf(
-        start,
-        { ...invocation, client: 100 },
-        { ...invocation, client: 101 },
-        note('meanwhile'),
-        { ...done, client: 100 },
-        note('then'),
-      ),
+    const timeline = await timelineOf(
+      start,
+      { ...invocation, client: 100 },
+      { ...invocation, client: 101 },
+      note('meanwhile'),
+      { ...done, client: 100 },
+      note('then'),
     )
     const [first, second] = [timeline.laneOfNode(100), timeline.laneOfNode(101)]
     const outcomes = (lane: number) =>

@@ -11,14 +11,9 @@ import {
   rowText,
   unknownKind,
 } from '../../../src/inspect/timeline/page/labels.ts'
-import type { Timeline } from '../../../src/inspect/timeline/page/timeline.ts'
-import { logOf, pageOf } from './logs.ts'
+import { logOf, pageOf, timelineOf } from './logs.ts'
 
 const start = { event: 'test-start', servers: 3 }
-
-function rowSummary(timeline: Timeline, row: number): string {
-  return rowText(timeline, row)[1]
-}
 
 describe('an unknown event kind', () => {
   const lease = {
@@ -33,7 +28,7 @@ describe('an unknown event kind', () => {
   }
 
   test('is shown with its name, message and custom fields', async () => {
-    const { timeline } = await pageOf(logOf(start, lease))
+    const timeline = await timelineOf(start, lease)
     expect(timeline.eventName(1)).toBe('lease')
     expect(unknownKind(timeline, 1)).toBe('lease')
     expect(eventIcon(timeline, 1)).toBe('·')
@@ -46,7 +41,7 @@ describe('an unknown event kind', () => {
   })
 
   test('can be hidden like any other', async () => {
-    const { timeline } = await pageOf(logOf(start, lease, { server: 0, event: 'vote' }))
+    const timeline = await timelineOf(start, lease, { server: 0, event: 'vote' })
     const { rows, hidden } = applyFilters(timeline, {
       ...NO_FILTERS,
       events: ['lease'],
@@ -56,11 +51,11 @@ describe('an unknown event kind', () => {
 
   test('may be a JavaScript property name, but its format and count are limited', async () => {
     const names = ['constructor', '__proto__', 'a b', '', 'x'.repeat(41), 7]
-    const { timeline } = await pageOf(logOf(...names.map((event) => ({ event }))))
+    const timeline = await timelineOf(...names.map((event) => ({ event })))
     const shown = names.map((_, row) => unknownKind(timeline, row))
     expect(shown).toEqual(['constructor', '__proto__', null, null, null, null])
     const kinds = Array.from({ length: 1000 }, (_, n) => ({ event: `kind-${n}` }))
-    const manyKinds = (await pageOf(logOf(...kinds))).timeline
+    const manyKinds = await timelineOf(...kinds)
     expect(manyKinds.header.events.length).toBeLessThan(256)
     expect([manyKinds.eventName(0), manyKinds.eventName(999)]).toEqual([
       'kind-0',
@@ -103,7 +98,7 @@ describe('an unknown RPC method', () => {
       sendEvent('Gossip', {}),
     )
     const { timeline } = await pageOf(log)
-    expect([1, 2, 3, 4, 5, 6, 7].map((row) => rowSummary(timeline, row))).toEqual([
+    expect([1, 2, 3, 4, 5, 6, 7].map((row) => rowText(timeline, row)[1])).toEqual([
       'term 4, last entry 9 of term 3',
       'term 4, pre-vote denied',
       'term 4, lastIncludedIndex 7',
@@ -130,7 +125,7 @@ describe('an unknown fault', () => {
       fault,
       msg: 'an unknown fault',
     }))
-    const { timeline } = await pageOf(logOf(start, ...lines))
+    const timeline = await timelineOf(start, ...lines)
     return timeline.header.faults.map(({ lane, label, endLabel, fromRow, toRow }) => {
       return `${lane}: ${label} ${fromRow}-${toRow} ${endLabel}`
     })

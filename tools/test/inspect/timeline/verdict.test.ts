@@ -11,16 +11,9 @@ import { readShortestCases } from '../../../src/sim/explore/shortest.ts'
 import { logCase } from '../../../src/sim/explore/timeline.ts'
 import { Simulation } from '../../../src/sim/simulator/simulation.ts'
 import { tempFolder } from '../../support/temp-folder.ts'
-import { logOf, write } from './logs.ts'
+import { leader, logOf, write } from './logs.ts'
 
 const start = { event: 'test-start', servers: 2, seed: 1, msg: 'starts' }
-const leader = (server: number, term: number) => ({
-  event: 'role',
-  role: 'Leader',
-  server,
-  term,
-  msg: 'leads',
-})
 const checkEvent = (invariant: string) => ({
   event: 'check',
   invariant,

@@ -25,7 +25,7 @@ import {
 import { ChangeRecorder } from '../../../../src/sim/simulator/change-recorder.ts'
 import { NodeLogs } from '../../../../src/sim/simulator/node-logs.ts'
 import type { Entry, ServerView } from '../../../../src/sim/simulator/view.ts'
-import { logOf, pageOf } from '../logs.ts'
+import { timelineOf } from '../logs.ts'
 
 const rpc = (
   id: string,
@@ -44,24 +44,22 @@ test('a vote outlives its voter, and no other grant counts', async () => {
       { event: 'receive', server: 0, term: 2, rpc: reply },
     ]
   }
-  const { timeline } = await pageOf(
-    logOf(
-      ...[
-        grant(1, 2),
-        grant(1, 2),
-        grant(2, 2, 'PreVote'),
-        grant(3, 1),
-        grant(4, 2),
-      ].flat(),
-      { event: 'fault', fault: { kind: 'crash', peer: 1 } },
-      {
-        event: 'role',
-        server: 0,
-        role: 'Leader',
-        term: 2,
-        state: { members: [0, 1, 2, 3] },
-      },
-    ),
+  const timeline = await timelineOf(
+    ...[
+      grant(1, 2),
+      grant(1, 2),
+      grant(2, 2, 'PreVote'),
+      grant(3, 1),
+      grant(4, 2),
+    ].flat(),
+    { event: 'fault', fault: { kind: 'crash', peer: 1 } },
+    {
+      event: 'role',
+      server: 0,
+      role: 'Leader',
+      term: 2,
+      state: { members: [0, 1, 2, 3] },
+    },
   )
   expect(electionAt(timeline, timeline.rows - 1)).toMatchObject({
     counted: [0, 1],
@@ -77,17 +75,15 @@ test('a restart separates what a server did before from what it does after', asy
     rpc: rpc(id, method, 'request', from, 0),
   })
   const start = { event: 'start', server: 0, role: 'Follower' }
-  const { timeline } = await pageOf(
-    logOf(
-      start,
-      receive('a', 'AppendEntries', 1),
-      receive('b', 'Put', 100),
-      { event: 'role', server: 0, role: 'Dead' },
-      { event: 'fault', fault: { kind: 'crash', peer: 0 } },
-      start,
-      receive('c', 'Put', 100),
-      { event: 'vote', server: 0, state: { votedFor: 1 } },
-    ),
+  const timeline = await timelineOf(
+    start,
+    receive('a', 'AppendEntries', 1),
+    receive('b', 'Put', 100),
+    { event: 'role', server: 0, role: 'Dead' },
+    { event: 'fault', fault: { kind: 'crash', peer: 0 } },
+    start,
+    receive('c', 'Put', 100),
+    { event: 'vote', server: 0, state: { votedFor: 1 } },
   )
   const lane = timeline.laneOfServer(0)
   expect(lastCrash(timeline, lane, 7)).toEqual({ aliveRow: 2, row: 4, startRow: 5 })
@@ -103,15 +99,13 @@ test.each([
 ])(
   'a commit outranks the leader only with a majority: terms %j',
   async (terms, right) => {
-    const { timeline } = await pageOf(
-      logOf(
-        ...terms.map((term, server) => ({
-          event: 'append',
-          server,
-          entries: [{ index: 1, term, command: '' }],
-        })),
-        { event: 'commit', server: 0, state: { commitIndex: 1 } },
-      ),
+    const timeline = await timelineOf(
+      ...terms.map((term, server) => ({
+        event: 'append',
+        server,
+        entries: [{ index: 1, term, command: '' }],
+      })),
+      { event: 'commit', server: 0, state: { commitIndex: 1 } },
     )
     const nodes = referenceNodes(timeline, 3, 1, 1, timeline.laneOfServer(2))
     expect(timeline.entry(nodes.get(1) ?? 0).term).toBe(right)
@@ -125,7 +119,7 @@ test('a leader credits the peers that are at or past an index', async () => {
     members: [0, 1, 2, 3],
   }
   const commit = { event: 'commit', server: 0, role: 'Leader', state }
-  const { timeline } = await pageOf(logOf(commit, { ...commit, role: 'Follower' }))
+  const timeline = await timelineOf(commit, { ...commit, role: 'Follower' })
   expect(Object.fromEntries(creditedAt(timeline, 0, 2) ?? [])).toEqual({ 2: 2, 3: 3 })
   expect(believedHolders(timeline, 0)).toMatchObject({ isMajority: true })
   expect(believedHolders(timeline, 1)).toBeNull()
@@ -138,7 +132,7 @@ test('an entry that two leaders commit counts once', async () => {
     role: 'Leader',
     state: { commitIndex },
   }))
-  expect(committedCount((await pageOf(logOf(...commits))).timeline)).toBe(3)
+  expect(committedCount(await timelineOf(...commits))).toBe(3)
 })
 
 test('repairs, operator requests and a link to oneself are not faults', async () => {
@@ -149,8 +143,8 @@ test('repairs, operator requests and a link to oneself are not faults', async ()
     { kind: 'transfer', peer: 0, over: true },
     ...['pull-cable', 'put-cable'].map((kind) => ({ kind, peer: 0 })),
   ]
-  const { timeline } = await pageOf(
-    logOf(...faults.map((fault) => ({ event: 'fault', fault }))),
+  const timeline = await timelineOf(
+    ...faults.map((fault) => ({ event: 'fault', fault })),
   )
   expect([...faultStarts(timeline)]).toEqual([0, 2, 7])
 })
@@ -163,7 +157,7 @@ test('hiding heartbeats leaves those that were lost', async () => {
       rpc: rpc(end, 'AppendEntries', 'request', 0, 1),
     })),
   )
-  const { timeline } = await pageOf(logOf(...lines))
+  const timeline = await timelineOf(...lines)
   expect([
     ...applyFilters(timeline, { ...NO_FILTERS, hideHeartbeats: true }).rows,
   ]).toEqual([2, 3])

@@ -5,18 +5,16 @@ import {
   lossOf,
   skippedRetriesAt,
 } from '../../../../src/inspect/timeline/page/facts/entries.ts'
-import { logOf, pageOf } from '../logs.ts'
+import { timelineOf } from '../logs.ts'
 
 /** A timeline whose rows are these events of one server. */
-async function timelineOf(...lines: object[]) {
-  const { timeline } = await pageOf(
-    logOf(...lines.map((line) => ({ server: 0, ...line }))),
-  )
+async function serverTimeline(...lines: object[]) {
+  const timeline = await timelineOf(...lines.map((line) => ({ server: 0, ...line })))
   return { timeline, lane: timeline.laneOfServer(0) }
 }
 
 test('the first index after a snapshot is not compacted', async () => {
-  const { timeline, lane } = await timelineOf({
+  const { timeline, lane } = await serverTimeline({
     event: 'snapshot',
     state: { firstLogIndex: 3 },
   })
@@ -30,7 +28,7 @@ test('a server commits each index once', async () => {
     event: 'commit',
     state: { commitIndex },
   }))
-  const { timeline } = await timelineOf(...commits)
+  const { timeline } = await serverTimeline(...commits)
   const rows = [1, 2, 3, 4].map((index) => commitsOf(timeline, index, 1))
   expect(rows).toEqual([[0], [1], [1], []])
 })
@@ -41,13 +39,13 @@ test('an entry that is lost twice has its latest loss reported', async () => {
     { event: 'append', entries: [entry] },
     { event: 'truncate', index: 1 },
   ]
-  const { timeline, lane } = await timelineOf(...lines, ...lines)
+  const { timeline, lane } = await serverTimeline(...lines, ...lines)
   const rows = [0, 2, 3].map((end) => lossOf(timeline, lane, entry, end)?.row)
   expect(rows).toEqual([undefined, 1, 3])
 })
 
 test('a crash forgets the retries that were skipped', async () => {
-  const { timeline, lane } = await timelineOf(
+  const { timeline, lane } = await serverTimeline(
     { event: 'apply', index: 2, skippedRetryOf: 1 },
     { event: 'fault', fault: { kind: 'crash', peer: 0 } },
   )
