@@ -20,9 +20,7 @@ test('an edit to the released `becomeFollower` of part 7 still applies', () => {
   expect(withDifference(source, createDiff('raft.ts', old, edited))).toContain(edited)
 })
 
-test('an edit survives every combination of comments around it', {
-  tags: 'slow',
-}, () => {
+test('an edit survives every combination of comments around it', () => {
   const comments = ['', '|', " // it's", '|// a', '|/** b */', '|/**| * c| */']
   const files = comments.flatMap((above) =>
     comments.map((below) => `f(1)${above}|f(2)${below}|f(3)`),

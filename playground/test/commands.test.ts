@@ -1,9 +1,8 @@
 /** What the playground says about a command that a server doesn't append. */
 import { expect, test } from 'vitest'
 import { explain } from '../src/sim/explain.ts'
-import { fromHash } from '../src/sim/link.ts'
-import { Playback } from '../src/sim/playback.ts'
 import { describeEvent } from '../src/view/format.ts'
+import { play } from './cluster.ts'
 import './parts.ts'
 
 const ONLY_THE_LEADER = 'Only the leader accepts commands'
@@ -11,11 +10,7 @@ const PAUSED = 'Server 0 is paused, so the command waits until it resumes'
 
 /** Each response to a command, with the title of its explanation. Server 0 leads. */
 async function responses(part: number, actions: string) {
-  const target = fromHash(`part=${part}&servers=3&seed=1&do=100,timeout,0;${actions}`)
-  if (!target || !('recording' in target)) throw new Error('expected a recording')
-  const playback = new Playback(target.recording)
-  await playback.goTo(1_500)
-  const { events, part: code } = playback.simulation
+  const { events, part: code } = await play(part, actions, 1_500)
   return events
     .filter(({ event }) => event === 'submit')
     .map((event) => ({ text: describeEvent(event), why: explain(event, code).title }))

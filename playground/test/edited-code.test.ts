@@ -42,14 +42,8 @@ function inProcessPort(download = Promise.resolve()): WorkerPort {
   return port
 }
 
-async function editedPart(
-  part: number,
-  from: string,
-  to: string,
-  openPort = inProcessPort,
-) {
+async function partWithSource(part: number, text: string, openPort = inProcessPort) {
   const file = `part${part}/src/raft.ts`
-  const text = originalSource(part).replace(from, to)
   const sources = { ...(await loadSources(part)), [file]: text }
   const worker = new WorkerClient(part, sources, openPort)
   const original = loadedPart(part)
@@ -61,6 +55,9 @@ async function editedPart(
   }
   return { edited, worker }
 }
+
+const editedPart = (part: number, from: string, to: string) =>
+  partWithSource(part, originalSource(part).replace(from, to))
 
 const BASE_RECORDING = { servers: 4, seed: 7, actions: [] }
 
@@ -197,7 +194,7 @@ test('an infinite loop is stopped, and the next run gets a new worker', async ()
     }
     return port
   }
-  const { edited } = await editedPart(1, '', '', openPort)
+  const { edited } = await partWithSource(1, originalSource(1), openPort)
   const playback = new Playback({ ...BASE_RECORDING, part: 1 }, edited)
   await playback.goTo(50)
   await playback.goTo(200)
@@ -214,7 +211,9 @@ test('a slow download does not count toward the time limit', async () => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
   onTestFinished(() => void vi.useRealTimers())
   const download = new Promise<void>((resolve) => setTimeout(resolve, 60_000))
-  const { edited } = await editedPart(1, '', '', () => inProcessPort(download))
+  const { edited } = await partWithSource(1, originalSource(1), () =>
+    inProcessPort(download),
+  )
   const run = edited.begin({ part: 1, ...BASE_RECORDING })
   await vi.advanceTimersByTimeAsync(60_000)
   await run.runTo(1_000)
@@ -225,7 +224,7 @@ test('a failed download is not a violation, and can be retried', async () => {
   const openPort = vi
     .fn(inProcessPort)
     .mockImplementationOnce(() => inProcessPort(Promise.reject()))
-  const { edited, worker } = await editedPart(1, '', '', openPort)
+  const { edited, worker } = await partWithSource(1, originalSource(1), openPort)
   const run = edited.begin({ part: 1, ...BASE_RECORDING })
   await expect(run.runTo(1_000)).rejects.toThrow(WorkerLoadError)
   expect(run.violation).toBeNull()
@@ -249,9 +248,7 @@ test.each([
   await expect(decodeChange(packed, part)).rejects.toThrow(reason)
 })
 
-test('a change that is too long or no longer applies is rejected', {
-  tags: 'slow',
-}, async () => {
+test('a change that is too long or no longer applies is rejected', async () => {
   const editedText = originalSource(1).replace(
     'Part 1: leader election',
     'Part 1: elections',
@@ -265,22 +262,17 @@ test('a change that is too long or no longer applies is rejected', {
   await expect(decodeChange(change?.packed ?? '', 3)).rejects.toThrow('does not apply')
 })
 
-for (const [number, skeleton] of Object.entries(SKELETONS)) {
-  const part = Number(number)
-  // A part with a service has many more files to compile.
-  const tags = loadedPart(part).adapter.clients ? ['slow'] : []
-  test(`the exercise skeleton for part ${part} loads`, { tags }, async () => {
+test.each(Object.entries(SKELETONS))(
+  'the exercise skeleton for part %s loads',
+  async (number, skeleton) => {
     expect(skeleton).toContain("throw new Error('not yet: ")
-    const sources = {
-      ...(await loadSources(part)),
-      [`part${part}/src/raft.ts`]: skeleton,
-    }
-    expect(await new WorkerClient(part, sources, inProcessPort).check()).toBeNull()
-  })
-}
+    const { worker } = await partWithSource(Number(number), skeleton)
+    expect(await worker.check()).toBeNull()
+  },
+)
 
 test('calling an unimplemented method reports its name', async () => {
-  const { edited } = await editedPart(1, originalSource(1), SKELETONS[1] ?? '')
+  const { edited } = await partWithSource(1, SKELETONS[1] ?? '')
   const run = edited.begin({ part: 1, ...BASE_RECORDING })
   await run.runTo(1_000)
   expect(run.violation?.message).toMatch(/^No Exceptions: .*not yet: resetElectionTimer/)

@@ -23,6 +23,7 @@ import { loadedPart, type Part, withMistake } from '../src/sim/part.ts'
 import { Playback } from '../src/sim/playback.ts'
 import runs from '../src/sim/runs.json' with { type: 'json' }
 import { decodeTrace, encodeTrace } from '../src/sim/trace-codec.ts'
+import { recordingOf } from './cluster.ts'
 import { invariantViolatedBy } from './find-run.ts'
 import { HARMS } from './harms.ts'
 import './parts.ts'
@@ -34,10 +35,9 @@ const SHORTEST_CASES = shortest as unknown as Cases
 const findBug = (name: string) =>
   GALLERY.find((item) => item.name === name) as GalleryBug
 
-function failingRecording({ run }: GalleryBug) {
-  const target = fromHash(run ?? '')
-  if (target && 'recording' in target) return target.recording
-  throw new Error(`no run: ${run}`)
+/** One esbuild bundle is far cheaper than the page's copy of every file in the part. */
+async function buggyAdapter(name: string): Promise<Part['adapter']> {
+  return loadPart(await compileWithBug(findGalleryBug(name)))
 }
 
 test('the playground includes every gallery bug', () => {
@@ -55,8 +55,7 @@ test('every bug has either a playground run or an explorer case', () => {
 
 async function expectStoredRunsToFail(name: string): Promise<void> {
   const bug = findBug(name)
-  // One esbuild bundle is far cheaper than the page's copy of every file in the part.
-  const adapter = await loadPart(await compileWithBug(findGalleryBug(name)))
+  const adapter = await buggyAdapter(name)
   const buggy = { ...loadedPart(bug.part), adapter, variantLabel: 'with the bug' }
   if (bug.run)
     expect(await invariantViolatedBy(bug.run, adapter)).toBe(
@@ -136,7 +135,7 @@ test.for(Object.entries(HARMS))(
 
 test('a run that violates the invariant without the harm is out of date', async () => {
   const bug = findBug('truncate-always')
-  const adapter = await loadPart(await compileWithBug(findGalleryBug(bug.name)))
+  const adapter = await buggyAdapter(bug.name)
   // The follower deletes its entry, and stores the same one again.
   const run = `part=2&servers=3&seed=57&mistake=${bug.name}&do=270,pause,0;490,timeout,1;710,submit,1,c;980,resume,0`
   const unnamed = run.replace(`&mistake=${bug.name}`, '')
@@ -146,8 +145,8 @@ test('a run that violates the invariant without the harm is out of date', async 
 
 async function playToViolation(name: string): Promise<Playback> {
   const bug = findBug(name)
-  const adapter = await loadPart(await compileWithBug(findGalleryBug(name)))
-  const playback = new Playback(failingRecording(bug), {
+  const adapter = await buggyAdapter(name)
+  const playback = new Playback(recordingOf(bug.run ?? ''), {
     ...loadedPart(bug.part),
     adapter,
   })
@@ -157,7 +156,7 @@ async function playToViolation(name: string): Promise<Playback> {
 
 test('playback stops at a violation, and the original can continue', async () => {
   const bug = findBug('half-is-enough')
-  const playback = new Playback(failingRecording(bug), await withMistake(bug))
+  const playback = new Playback(recordingOf(bug.run ?? ''), await withMistake(bug))
   await playback.runToViolation()
   const { simulation, modifiedRun } = playback
   expect(modifiedRun?.violation?.message).toContain('were both elected leader of term 1')

@@ -3,9 +3,8 @@
 import { expect, test } from 'vitest'
 import type { UntimedAction } from '../src/sim/action.ts'
 import { fromHash, toHash } from '../src/sim/link.ts'
-import { loadedPart } from '../src/sim/part.ts'
-import { PlaygroundSimulation } from '../src/sim/simulation.ts'
-import { actAndWait, clusterWithLeader } from './cluster.ts'
+import type { PlaygroundSimulation } from '../src/sim/simulation.ts'
+import { actAndWait, clusterWithLeader, newSimulation } from './cluster.ts'
 import './parts.ts'
 
 const appendAction: UntimedAction = { do: 'ask', what: 'append', key: 'x', value: 'b' }
@@ -45,10 +44,7 @@ test('part 4’s client does not retry, and the outcome is unknown', async () =>
 
 test('holding responses does nothing without a leader or a client', async () => {
   for (const part of [3, 5]) {
-    const simulation = new PlaygroundSimulation(
-      { part, servers: 3, seed: 1 },
-      loadedPart(part),
-    )
+    const simulation = newSimulation(part)
     await actAndWait(simulation, { do: 'hold' }, 10)
     expect(simulation.heldResponses).toBeNull()
     await actAndWait(simulation, { do: 'release' }, 10)

@@ -3,12 +3,10 @@
 import { expect, test } from 'vitest'
 import type { UntimedAction } from '../src/sim/action.ts'
 import { fromHash, toHash } from '../src/sim/link.ts'
-import { Playback } from '../src/sim/playback.ts'
 import { isRoutine } from '../src/sim/significance.ts'
-import type { Run } from '../src/sim/simulation.ts'
 import { describeEvent, serverLabels } from '../src/view/format.ts'
 import { describeWaitingChange } from '../src/view/waiting-changes.ts'
-import { actAndWait, clusterWithLeader, newSimulation } from './cluster.ts'
+import { actAndWait, clusterWithLeader, newSimulation, play } from './cluster.ts'
 import './parts.ts'
 
 test('an added server catches up and becomes a member', async () => {
@@ -83,22 +81,13 @@ test('an applied configuration isn’t called a no-op', async () => {
   ])
 })
 
-/** Plays a part 7 link's actions, in a cluster whose first leader is server 0. */
-async function play(servers: number, actions: string, time: number): Promise<Run> {
-  const target = fromHash(`part=7&servers=${servers}&seed=1&do=100,timeout,0;${actions}`)
-  if (!target || !('recording' in target)) throw new Error('expected a recording')
-  const playback = new Playback(target.recording)
-  await playback.goTo(time)
-  return playback.simulation
-}
-
 test.each([
   ['a removed server', '600,remove,2;1200,crash,0', [0, 1]],
   ['a server that missed its removal', '600,cut,0,2;600,remove,2;900,crash,0', [0, 1]],
   ['a server whose removal is uncommitted', '600,crash,1;600,remove,2', [0, 1]],
   ['a new server', '600,crash,0;600,crash,1;600,add;600,add', [0, 1, 2]],
 ])('%s doesn’t count toward a healthy majority', async (_, actions, members) => {
-  const run = await play(3, actions, 7_000)
+  const run = await play(7, actions, 7_000)
   expect(run.leader).toBeNull()
   expect(run.members).toEqual(members)
   expect(run.violation).toBeNull()
@@ -107,7 +96,7 @@ test.each([
 test('a change that had to wait gets time to finish', { tags: 'slow' }, async () => {
   // The leader gives up on server 3 after 6 s. One of these checks lands as 4 joins.
   for (let at = 1_600; at < 2_100; at += 50) {
-    const run = await play(3, `600,add;601,crash,3;650,add;${at},release`, 11_000)
+    const run = await play(7, `600,add;601,crash,3;650,add;${at},release`, 11_000)
     expect(run.violation).toBeNull()
     expect(run.members).toEqual([0, 1, 2, 4])
   }
@@ -132,7 +121,7 @@ test.each([
 ])(
   'after %s, a change still waits at %i ms and says why',
   async (actions, time, text) => {
-    const { waitingChanges } = await play(3, actions, time)
+    const { waitingChanges } = await play(7, actions, time)
     expect(
       waitingChanges.map((change) => describeWaitingChange(change)).at(-1),
     ).toContain(text)
@@ -140,7 +129,7 @@ test.each([
 )
 
 test('the last member’s removal is rejected, not left waiting', async () => {
-  const run = await play(3, '600,remove,1;600,remove,2;600,remove,0', 2_000)
+  const run = await play(7, '600,remove,1;600,remove,2;600,remove,0', 2_000)
   expect(run.waitingChanges).toEqual([])
   expect(run.events.map(describeEvent)).toContain(
     'The leader won’t remove server 0: only one member is left',
@@ -152,21 +141,21 @@ test.each([
   ['missed its removal', '600,disconnect,2;600,remove,2;7000,reconnect,2', 7_000],
   ['never caught up', '600,add;600,disconnect,3', 2_000],
 ])('a server that %s adds only routine events', async (_, actions, since) => {
-  const { events } = await play(3, actions, since + 2_000)
+  const { events } = await play(7, actions, since + 2_000)
   const later = events.filter(({ time }) => time > since)
   expect(later.some(({ event }) => event === 'timer')).toBe(true)
   expect(later.filter((event) => !isRoutine(event))).toEqual([])
 })
 
 test('a member’s timeouts and pre-votes aren’t routine', async () => {
-  const { events } = await play(4, '600,remove,3;1000,disconnect,2', 2_000)
+  const { events } = await play(7, '600,remove,3;1000,disconnect,2', 2_000, 4)
   const shown = events.filter((event) => event.time > 1_000 && !isRoutine(event))
   expect(shown.map(describeEvent)).toContain('Server 2 sends PreVote to 0')
   expect(shown.some(({ event, server }) => event === 'timer' && server === 2)).toBe(true)
 })
 
 test('a candidate’s tally leaves out pre-votes', async () => {
-  const run = await play(5, '600,crash,0', 600)
+  const run = await play(7, '600,crash,0', 600, 5)
   const findCandidate = () => run.ids.find((id) => run.view(id).role === 'Candidate')
   while (findCandidate() === undefined) await run.step(5_000)
   const server = findCandidate() ?? -1

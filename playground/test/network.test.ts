@@ -1,15 +1,11 @@
 /** The cluster tolerates dropped, delayed and duplicated messages. */
 import { expect, test } from 'vitest'
-import { loadedPart } from '../src/sim/part.ts'
-import { PlaygroundSimulation } from '../src/sim/simulation.ts'
 import { healingActions } from '../src/view/shortcuts.ts'
+import { newSimulation } from './cluster.ts'
 import './parts.ts'
 
 test('messages are lost until the network is reliable again', async () => {
-  const simulation = new PlaygroundSimulation(
-    { part: 3, servers: 3, seed: 1 },
-    loadedPart(3),
-  )
+  const simulation = newSimulation(3)
   const countDrops = () =>
     simulation.events.filter(({ event }) => event === 'drop').length
   await simulation.runTo(2_000)
@@ -30,10 +26,7 @@ test('messages are lost until the network is reliable again', async () => {
 })
 
 test('the liveness check ignores an isolated server', async () => {
-  const simulation = new PlaygroundSimulation(
-    { part: 2, servers: 3, seed: 1 },
-    loadedPart(2),
-  )
+  const simulation = newSimulation(2)
   simulation.perform({ do: 'disconnect', server: 2, at: 0 })
   await simulation.runTo(1_000)
   const server = simulation.leader ?? 0

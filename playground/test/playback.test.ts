@@ -167,7 +167,7 @@ test('a follower rejects a command and says why', async () => {
   expect(playback.simulation.events.at(-1)?.msg).toContain('server 1 is not the leader')
 })
 
-test('a run ends at the time limit', { tags: 'slow' }, async () => {
+test('a run ends at the time limit', async () => {
   const playback = new Playback({ ...FIVE_SERVERS, part: 1, servers: 3 })
   await playback.goTo(1e9)
   expect(playback.time).toBe(600_000)

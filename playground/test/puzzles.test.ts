@@ -3,7 +3,6 @@ import { checkGuess } from 'tools/puzzle/judge'
 import { readPuzzleSeeds, readPuzzles } from 'tools/puzzle/puzzles'
 import { expect, test } from 'vitest'
 import { loadSources } from '../src/own/sources.ts'
-import { fromHash } from '../src/sim/link.ts'
 import { loadedPart } from '../src/sim/part.ts'
 import { Playback } from '../src/sim/playback.ts'
 import {
@@ -13,6 +12,7 @@ import {
   saveProgress,
 } from '../src/sim/progress.ts'
 import { PUZZLES } from '../src/sim/puzzles.ts'
+import { recordingOf } from './cluster.ts'
 import './parts.ts'
 
 /** A fake localStorage. */
@@ -60,9 +60,7 @@ test.each(SAMPLE_PUZZLES)(
     for (const line of lines) expect(checkGuess(puzzle, file, line)).toBe('right')
     const { bug } = readPuzzles().find((entry) => entry.number === number) ?? {}
     expect(explanation.title).toBe(bug?.title)
-    const target = fromHash(puzzle.run)
-    if (!target || !('recording' in target)) throw new Error('no run')
-    const { recording } = target
+    const recording = recordingOf(puzzle.run)
     const playback = new Playback(recording)
     await playback.loadAlone(recording, { ...loadedPart(part), adapter })
     await playback.runToViolation()

@@ -10,6 +10,7 @@ import { anchorForRule } from '../src/sim/rules.ts'
 import { SCENES } from '../src/sim/scenes.ts'
 import { isClientRpc } from '../src/sim/significance.ts'
 import type { PlayEvent, PlaygroundSimulation } from '../src/sim/simulation.ts'
+import { recordingOf } from './cluster.ts'
 import { testEachPart } from './each-part.ts'
 import { PARTS } from './parts.ts'
 
@@ -30,104 +31,44 @@ const MIN_RAFT_FRAMES = 2
 /** How long a recording continues after its last action. */
 const SETTLE_MS = 1000
 
-/** Two candidates compete in one term, and one wins. */
-const RIVAL_CANDIDATES: Recording = {
-  part: 1,
-  servers: 5,
-  seed: 1,
-  actions: [
-    { do: 'timeout', at: 100, server: 0 },
-    { do: 'timeout', at: 104, server: 1 },
-  ],
+/** A run with seed 1. Its actions are spelled as in a link. */
+function runOf(part: number, servers: number, ...actions: string[]): Recording {
+  return recordingOf(`part=${part}&servers=${servers}&seed=1&do=${actions.join(';')}`)
 }
 
-/** Covers all three client outcomes: done, not done and unknown. */
-const CLIENT_OUTCOMES: Recording = {
-  part: 4,
-  servers: 3,
-  seed: 1,
-  actions: [
-    { do: 'ask', at: 50, what: 'get', key: 'x', value: '' },
-    { do: 'timeout', at: 100, server: 1 },
-    { do: 'ask', at: 300, what: 'put', key: 'x', value: '1' },
-    { do: 'disconnect', at: 1000, server: 1 },
-    { do: 'timeout', at: 1100, server: 2 },
-    { do: 'reconnect', at: 1500, server: 1 },
-    { do: 'cut', at: 1900, server: 2, other: 0 },
-    { do: 'cut', at: 1900, server: 2, other: 1 },
-    { do: 'ask', at: 1901, what: 'append', key: 'x', value: '2' },
-    { do: 'timeout', at: 2000, server: 0 },
-    { do: 'mend', at: 2300, server: 2, other: 0 },
-    { do: 'cut', at: 3000, server: 0, other: 1 },
-    { do: 'cut', at: 3000, server: 0, other: 2 },
-    ...[0, 1, 2].flatMap((server) => [
-      { do: 'crash', at: 3000, server } as const,
-      { do: 'restart', at: 3010, server } as const,
-    ]),
-    { do: 'ask', at: 3100, what: 'put', key: 'y', value: '3' },
+const RECORDINGS = [
+  // Two candidates compete in one term, and one wins.
+  runOf(1, 5, '100,timeout,0;104,timeout,1'),
+  // Covers all three client outcomes: done, not done and unknown.
+  runOf(
+    4,
+    3,
+    '50,ask,get,x,;100,timeout,1;300,ask,put,x,1',
+    '1000,disconnect,1;1100,timeout,2;1500,reconnect,1',
+    '1900,cut,2,0;1900,cut,2,1;1901,ask,append,x,2;2000,timeout,0;2300,mend,2,0',
+    '3000,cut,0,1;3000,cut,0,2',
+    ...[0, 1, 2].map((server) => `3000,crash,${server};3010,restart,${server}`),
+    '3100,ask,put,y,3',
     // This keeps the run going until the clients give up.
-    { do: 'mend', at: 7000, server: 0, other: 1 },
-  ],
-}
-
-const STALE_READ: Recording = {
-  part: 5,
-  servers: 3,
-  seed: 1,
-  actions: [{ do: 'ask', at: 50, what: 'stale get at server', key: 'x', value: '1' }],
-}
-
-/** A follower returns after the leader has compacted the entries it needs. */
-const SNAPSHOT_CATCH_UP: Recording = {
-  part: 6,
-  servers: 3,
-  seed: 1,
-  actions: [
-    { do: 'timeout', at: 100, server: 1 },
-    { do: 'disconnect', at: 500, server: 0 },
-    ...Array.from({ length: 30 }, (_, i) => {
-      return { do: 'submit', at: 600 + 50 * i, server: 1, command: `${i}` } as const
-    }),
-    { do: 'reconnect', at: 3000, server: 0 },
-  ],
-}
-
-/** A leader loses contact with its quorum. */
-const ISOLATED_LEADER: Recording = {
-  part: 7,
-  servers: 3,
-  seed: 1,
-  actions: [
-    { do: 'timeout', at: 100, server: 1 },
-    { do: 'disconnect', at: 1000, server: 1 },
-    { do: 'reconnect', at: 3000, server: 1 },
-  ],
-}
-
-/** A majority elects a new leader, while server 4 still hears the old one. */
-const LOYAL_FOLLOWER: Recording = {
-  part: 7,
-  servers: 5,
-  seed: 1,
-  actions: [
-    { do: 'timeout', at: 100, server: 1 },
-    ...[0, 2, 3].map((other) => ({ do: 'cut', at: 400, server: 1, other }) as const),
-  ],
-}
-
-/** Servers join and leave, and leadership is transferred. */
-const MEMBERSHIP_CHANGES: Recording = {
-  part: 7,
-  servers: 3,
-  seed: 1,
-  actions: [
-    { do: 'timeout', at: 100, server: 1 },
-    { do: 'add', at: 600 },
-    { do: 'lead', at: 2000, server: 2 },
-    { do: 'remove', at: 3000, server: 0 },
-    { do: 'remove', at: 4000, server: 2 },
-  ],
-}
+    '7000,mend,0,1',
+  ),
+  runOf(5, 3, '50,ask,stale get at server,x,1'),
+  // A follower returns after the leader has compacted the entries it needs.
+  runOf(
+    6,
+    3,
+    '100,timeout,1;500,disconnect,0',
+    ...Array.from({ length: 30 }, (_, i) => `${600 + 50 * i},submit,1,${i}`),
+    '3000,reconnect,0',
+  ),
+  // A leader loses contact with its quorum.
+  runOf(7, 3, '100,timeout,1;1000,disconnect,1;3000,reconnect,1'),
+  // A majority elects a new leader, while server 4 still hears the old one.
+  runOf(7, 5, '100,timeout,1;400,cut,1,0;400,cut,1,2;400,cut,1,3'),
+  // Servers join and leave, and leadership is transferred.
+  runOf(7, 3, '100,timeout,1;600,add;2000,lead,2;3000,remove,0;4000,remove,2'),
+  ...SCENES.map(({ recording }) => recording),
+]
 
 const traceCache = new Map<Part, Promise<TracedEvent[]>>()
 
@@ -139,17 +80,7 @@ function traceEvents(part: Part): Promise<TracedEvent[]> {
 }
 
 async function traceAllRecordings(part: Part): Promise<TracedEvent[]> {
-  const recordings = [
-    RIVAL_CANDIDATES,
-    CLIENT_OUTCOMES,
-    STALE_READ,
-    SNAPSHOT_CATCH_UP,
-    ISOLATED_LEADER,
-    LOYAL_FOLLOWER,
-    MEMBERSHIP_CHANGES,
-    ...SCENES.map(({ recording }) => recording),
-  ]
-  const supported = recordings.filter((recording) => recording.part <= part.number)
+  const supported = RECORDINGS.filter((recording) => recording.part <= part.number)
   const all: TracedEvent[] = []
   for (const recording of supported) {
     all.push(...(await traceRecording({ ...recording, part: part.number })))

@@ -2,9 +2,9 @@
 
 import { expect, test } from 'vitest'
 import type { UntimedAction } from '../src/sim/action.ts'
-import { fromHash, toHash } from '../src/sim/link.ts'
+import { toHash } from '../src/sim/link.ts'
 import type { PlaygroundSimulation } from '../src/sim/simulation.ts'
-import { actAndWait, clusterWithLeader } from './cluster.ts'
+import { actAndWait, clusterWithLeader, recordingOf } from './cluster.ts'
 import './parts.ts'
 
 const put = (key: string): UntimedAction => ({ do: 'ask', what: 'put', key, value: '1' })
@@ -68,8 +68,7 @@ test('a reconnected follower installs the leader’s snapshot', async () => {
 
 test('a snapshot action round-trips through a link', () => {
   const hash = 'part=6&servers=3&seed=1&t=500&do=400,snapshot,2'
-  const target = fromHash(hash)
-  if (!target || !('recording' in target)) throw new Error('expected a recording')
-  expect(target.recording.actions).toEqual([{ do: 'snapshot', at: 400, server: 2 }])
-  expect(toHash(target.recording, 500)).toBe(hash)
+  const recording = recordingOf(hash)
+  expect(recording.actions).toEqual([{ do: 'snapshot', at: 400, server: 2 }])
+  expect(toHash(recording, 500)).toBe(hash)
 })
