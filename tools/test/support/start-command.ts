@@ -2,7 +2,6 @@ import { execa } from 'execa'
 import { onTestFinished } from 'vitest'
 import { ROOT } from '../../src/base/cli/root.ts'
 
-export const TIMEOUT_MS = 120_000
 export const SERVER_PARTS = ['part4', 'part5', 'part6', 'part7']
 
 /** The command line of one of the tools that run real servers. */

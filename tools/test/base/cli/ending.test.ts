@@ -26,13 +26,11 @@ function run(...args: string[]) {
   return execa(process.execPath, nodeArgs, { cwd: ROOT, reject: false })
 }
 
-const SLOW = { timeout: 120_000 }
-
 test.each([
   ['SIGINT', 130],
   ['SIGTERM', 143],
   ['SIGHUP', 129],
-] as const)('%s runs the cleanup hooks', SLOW, async (signal, expected) => {
+] as const)('%s runs the cleanup hooks', async (signal, expected) => {
   const child = run()
   const [bytes] = await once(child.stderr, 'data')
   const folder = String(bytes).trim()
@@ -42,7 +40,7 @@ test.each([
   expect(existsSync(folder)).toBe(false)
 })
 
-test('a normal exit runs the cleanup hooks', SLOW, async () => {
+test('a normal exit runs the cleanup hooks', async () => {
   const { exitCode, stdout, stderr: folder } = await run('end')
   expect(exitCode).toBe(0)
   expect(stdout).toBe('done')
@@ -50,21 +48,16 @@ test('a normal exit runs the cleanup hooks', SLOW, async () => {
   expect(existsSync(folder)).toBe(false)
 })
 
-test(
-  'dotest.sh removes the temporary files of test files that it only loads',
-  SLOW,
-  async () => {
-    const TMPDIR = tempFolder()
-    const env = { TMPDIR, CI: 'true' }
-    await execa(join(ROOT, 'dotest.sh'), ['part3', 'counts itself only'], { env })
-    // tsx keeps its shared compile cache there.
-    expect(readdirSync(TMPDIR).filter((name) => !name.startsWith('tsx-'))).toEqual([])
-  },
-)
+test('dotest.sh removes the temporary files of test files that it only loads', async () => {
+  const TMPDIR = tempFolder()
+  const env = { TMPDIR, CI: 'true' }
+  await execa(join(ROOT, 'dotest.sh'), ['part3', 'counts itself only'], { env })
+  // tsx keeps its shared compile cache there.
+  expect(readdirSync(TMPDIR).filter((name) => !name.startsWith('tsx-'))).toEqual([])
+})
 
 test.each(['part4', 'part5', 'part6', 'part7'])(
   'a %s server shuts down even if its stderr is closed',
-  SLOW,
   async (part) => {
     const folder = tempFolder()
     const [raftPort, httpPort] = await freePorts(2)
@@ -72,7 +65,7 @@ test.each(['part4', 'part5', 'part6', 'part7'])(
     const serve = ['serve', ...identity, '--data', folder]
     const nodeArgs = ['tools/bin/start.js', `${part}/src/operation/main.ts`, ...serve]
     const child = execa(process.execPath, nodeArgs, { cwd: ROOT, reject: false })
-    await vi.waitFor(() => fetch(`http://127.0.0.1:${httpPort}/status`), SLOW)
+    await vi.waitFor(() => fetch(`http://127.0.0.1:${httpPort}/status`), 120_000)
     child.stderr.destroy()
     child.kill('SIGTERM')
     expect(await child).toMatchObject({ exitCode: 0 })

@@ -13,9 +13,6 @@ import { ROOT } from '../../../src/base/cli/root.ts'
 import { runHere } from '../../support/run-here.ts'
 import { exhaustiveUnless } from '../../support/sizes.ts'
 
-/** Starting a process can be slow on a busy machine. */
-const SLOW = { timeout: 120_000 }
-
 /** Each command line, and its exit code for a usage error (2 by default). */
 const COMMANDS: readonly [words: string, exitCode?: number][] = [
   ['tools/bin/dotest.js'],
@@ -97,7 +94,7 @@ function run(
 const STACK_TRACE = /\n\s+at /
 const CONTROL_CHARS = /(?!\n)[\p{Cc}\u202a-\u202e]/u
 
-describe.each(COMMANDS)('%s', SLOW, (command, exitCode = 2) => {
+describe.each(COMMANDS)('%s', (command, exitCode = 2) => {
   test.each(Object.entries(HOSTILE_ARGS))(
     'rejects %s with a clean error',
     async (_what, text) => {
@@ -118,7 +115,7 @@ describe.each(COMMANDS)('%s', SLOW, (command, exitCode = 2) => {
 // Subcommands share their program's handling of output errors.
 const PROGRAMS = COMMANDS.filter(([commandLine]) => !commandLine.includes(' '))
 
-describe.concurrent.each(PROGRAMS)('%s', SLOW, (command, exitCode = 2) => {
+describe.concurrent.each(PROGRAMS)('%s', (command, exitCode = 2) => {
   const options = exhaustiveUnless(command.startsWith('tools/bin/'))
   test('fails if it cannot write its output', options, async () => {
     const result = await run(command, ['--help'], { path: '/dev/full' })
@@ -127,7 +124,7 @@ describe.concurrent.each(PROGRAMS)('%s', SLOW, (command, exitCode = 2) => {
   })
 })
 
-describe.concurrent('the result of a search', SLOW, () => {
+describe.concurrent('the result of a search', () => {
   const NOT_FOUND_ARGS = ['figure-8', '--seeds', '1', '--no-open']
   const FOUND_ARGS = ['second-vote', '--seeds', '100', '--json']
 

@@ -25,9 +25,6 @@ import { boxesOf, expectAllChanges } from './read-page.ts'
 
 const CLI_PATH = fileURLToPath(new URL('../../../bin/parts-diff.js', import.meta.url))
 
-/** Enough to start processes on a busy machine. */
-const TIMEOUT_MS = 120_000
-
 const folder = mkdtempSync(join(tmpdir(), 'parts-diff '))
 let browser: Browser
 
@@ -35,7 +32,7 @@ beforeAll(async () => {
   // Keeps pages from opening automatically.
   vi.stubEnv('CI', '1')
   if (inject('hasBrowser')) browser = await launchBrowser()
-}, TIMEOUT_MS)
+})
 
 afterAll(async () => {
   vi.unstubAllEnvs()
@@ -50,7 +47,7 @@ async function partsDiff(out: string, ...args: string[]) {
   return { exitCode: run.exitCode, output: run.stdout + run.stderr }
 }
 
-pageTest('a page shows what part 2 changes', { timeout: TIMEOUT_MS }, async () => {
+pageTest('a page shows what part 2 changes', async () => {
   const args = [CLI_PATH, 'part1', 'part2', '--out', 'page.html']
   const { stdout: output } = await execa(process.execPath, args, { cwd: folder })
   expect(output).toMatch(/changed {4}src\/raft\.ts {2}\+\d+ −\d+/)
@@ -92,26 +89,21 @@ pageTest('a page shows what part 2 changes', { timeout: TIMEOUT_MS }, async () =
   await page.close()
 })
 
-pageTest(
-  'steps and new files are accessible in both color schemes',
-  { timeout: TIMEOUT_MS },
-  async () => {
-    expect((await partsDiff('3.html', '3')).exitCode).toBe(0)
-    const page = await browser.newPage()
-    await page.goto(pathToFileURL(join(folder, '3.html')).href)
-    // The collapsed files have the same markup, and would only slow the check down.
-    await page.evaluate("document.querySelector('#rest').replaceChildren()")
-    for (const colorScheme of ['light', 'dark'] as const) {
-      await page.emulateMedia({ colorScheme })
-      expect(await seriousAccessibilityProblems(page), colorScheme).toEqual([])
-    }
-    await page.close()
-  },
-)
+pageTest('steps and new files are accessible in both color schemes', async () => {
+  expect((await partsDiff('3.html', '3')).exitCode).toBe(0)
+  const page = await browser.newPage()
+  await page.goto(pathToFileURL(join(folder, '3.html')).href)
+  // The collapsed files have the same markup, and would only slow the check down.
+  await page.evaluate("document.querySelector('#rest').replaceChildren()")
+  for (const colorScheme of ['light', 'dark'] as const) {
+    await page.emulateMedia({ colorScheme })
+    expect(await seriousAccessibilityProblems(page), colorScheme).toEqual([])
+  }
+  await page.close()
+})
 
 test.each([2, 3, 4, 5, 6, 7])(
   'part %i shows every changed line, opens on at most 1,200, and has no broken link',
-  { timeout: TIMEOUT_MS },
   (n) => {
     const [from, to] = [`part${n - 1}`, `part${n}`]
     const comparison = compareParts(ROOT, from, to)
@@ -162,7 +154,7 @@ test.each([2, 3, 4, 5, 6, 7])(
   },
 )
 
-test('--file limits the page to one file', { timeout: TIMEOUT_MS }, async () => {
+test('--file limits the page to one file', async () => {
   const args = ['part2', 'part3', '--no-open', '--file', 'raft.ts']
   const { exitCode, output } = await partsDiff('one.html', ...args)
   expect(exitCode).toBe(0)
@@ -177,7 +169,7 @@ test('parts and files can be named in several ways', () => {
     expect(findFile(comparison, `${part}/src/raft.ts`)).toBe('src/raft.ts')
 })
 
-test('bad arguments give a one-line error', { timeout: TIMEOUT_MS }, async () => {
+test('bad arguments give a one-line error', async () => {
   const cases: [args: string[], message: string][] = [
     [['part1', 'part99'], 'error: there is no part "part99"; there are part1, part2'],
     [['part1', 'part1'], 'error: part1 and part1 are the same part; name another'],

@@ -40,47 +40,48 @@ function* exercises() {
   }
 }
 
-test('untouched exercises type-check', { ...SLOW, tags: 'slow' }, () => {
+test('untouched exercises type-check', SLOW, () => {
   for (const { part, folder } of exercises()) {
     expect(runTypeChecker(ROOT, folder), part).toEqual([])
   }
 })
 
-test('solved exercises type-check after their updates, and each update says why', {
-  ...SLOW,
-  tags: 'slow',
-}, () => {
-  let updateCount = 0
-  for (const { part, folder, toWrite } of exercises()) {
-    const updates = pendingUpdates(folder)
-    for (const { file, name } of updates) {
-      const body = bodyTexts(readText(join(folder, file)), file).get(name)
-      const why = updatesFor(readPlan(ROOT, part), name)[0]?.why
-      expect(why, `${part} has no reason for ${name}`).toBeDefined()
-      expect(body?.replaceAll(/\n *\/\//g, ''), `${part} ${name}`).toContain(why)
+test(
+  'solved exercises type-check after their updates, and each update says why',
+  SLOW,
+  () => {
+    let updateCount = 0
+    for (const { part, folder, toWrite } of exercises()) {
+      const updates = pendingUpdates(folder)
+      for (const { file, name } of updates) {
+        const body = bodyTexts(readText(join(folder, file)), file).get(name)
+        const why = updatesFor(readPlan(ROOT, part), name)[0]?.why
+        expect(why, `${part} has no reason for ${name}`).toBeDefined()
+        expect(body?.replaceAll(/\n *\/\//g, ''), `${part} ${name}`).toContain(why)
+      }
+      const pending = updates.map(({ file, name }) => `${file}#${name}`)
+      const { plumbing = [], logWording = [] } = readPlan(ROOT, part)
+      const helpers = [...helperOwners(ROOT, part).keys()]
+      expect([...pending, ...helpers]).toEqual(expect.arrayContaining(plumbing))
+      expect(pending.filter((symbol) => logWording.includes(symbol))).toEqual([])
+      expect(toWrite).toEqual(readPlan(ROOT, part).stages.flatMap(({ write }) => write))
+      // Unlike our parser, the compiler rejects a name that is declared twice.
+      for (const { file } of readSourceFiles(folder))
+        transformSync(readText(join(folder, file)), { loader: 'ts' })
+      updateCount += updates.length
+      const methods = [...updates, ...toWrite.map(({ symbol }) => parseSymbol(symbol))]
+      for (const [file, some] of groupBy(methods, ({ file }) => file))
+        solve(
+          part,
+          folder,
+          file,
+          some.map(({ name }) => name),
+        )
+      expect(runTypeChecker(ROOT, folder), part).toEqual([])
     }
-    const pending = updates.map(({ file, name }) => `${file}#${name}`)
-    const { plumbing = [], logWording = [] } = readPlan(ROOT, part)
-    const helpers = [...helperOwners(ROOT, part).keys()]
-    expect([...pending, ...helpers]).toEqual(expect.arrayContaining(plumbing))
-    expect(pending.filter((symbol) => logWording.includes(symbol))).toEqual([])
-    expect(toWrite).toEqual(readPlan(ROOT, part).stages.flatMap(({ write }) => write))
-    // Unlike our parser, the compiler rejects a name that is declared twice.
-    for (const { file } of readSourceFiles(folder))
-      transformSync(readText(join(folder, file)), { loader: 'ts' })
-    updateCount += updates.length
-    const methods = [...updates, ...toWrite.map(({ symbol }) => parseSymbol(symbol))]
-    for (const [file, some] of groupBy(methods, ({ file }) => file))
-      solve(
-        part,
-        folder,
-        file,
-        some.map(({ name }) => name),
-      )
-    expect(runTypeChecker(ROOT, folder), part).toEqual([])
-  }
-  expect(updateCount).toBeGreaterThan(50)
-})
+    expect(updateCount).toBeGreaterThan(50)
+  },
+)
 
 /** Puts in our methods, each with a statement that makes it the learner's own. */
 function solve(part: string, folder: string, file: string, names: string[]): void {

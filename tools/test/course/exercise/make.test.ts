@@ -110,9 +110,7 @@ test('provided lines are kept before or after the stub', () => {
   )
 })
 
-test('a BOM and CRLF line endings do not affect carried-over code', {
-  tags: 'slow',
-}, () => {
+test('a BOM and CRLF line endings do not affect carried-over code', () => {
   const results = [
     String,
     (text: string) => `\ufeff${text.replaceAll('\n', '\r\n')}`,
@@ -215,9 +213,7 @@ describe('the command', () => {
     expect(isGone('./b.ts', 'forwarded')).toBe(false)
   })
 
-  test('--give fills in one method and backs up the student’s version', {
-    tags: 'slow',
-  }, () => {
+  test('--give fills in one method and backs up the student’s version', () => {
     const folder = newFolderPath('part1')
     makeExercise({ root: ROOT, part: 'part1', folder, stage: 1, force: false })
     const file = join(folder, 'src/raft.ts')
@@ -238,7 +234,7 @@ describe('the command', () => {
     expect(() => give('majority')).toThrow(/raft\.ts has a syntax error at line 1: /)
   })
 
-  test('code can be carried over from a backup folder', { tags: 'slow' }, () => {
+  test('code can be carried over from a backup folder', () => {
     const part1Folder = newFolderPath('part1')
     const options = { root: ROOT, part: 'part1', folder: part1Folder, stage: 2 }
     makeExercise({ ...options, force: false })

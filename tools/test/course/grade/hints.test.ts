@@ -65,15 +65,11 @@ test.each([
   ['AssertionError', 'once a snapshot has emptied the log', 'The compacted log'],
   ['TypeError', 'Cannot read properties of undefined', 'The compacted log'],
   ['AssertionError', 'expected undefined to be defined', 'The election restriction'],
-])(
-  'in a compaction test, %s: %s leads to “%s”',
-  { tags: 'slow' },
-  (name, message, chapter) => {
-    const testName = 'compaction does not change who gets a vote (7)'
-    const hint = hintFor('part7', ['isUpToDate'], testName, { error: { name, message } })
-    expect(hint?.read?.chapter).toBe(chapter)
-  },
-)
+])('in a compaction test, %s: %s leads to “%s”', (name, message, chapter) => {
+  const testName = 'compaction does not change who gets a vote (7)'
+  const hint = hintFor('part7', ['isUpToDate'], testName, { error: { name, message } })
+  expect(hint?.read?.chapter).toBe(chapter)
+})
 
 test.each([
   ['noteSnapshot', 'commitIndex after a restart', /recover, and only then/],
@@ -88,7 +84,7 @@ test.each([
     /last chunk/,
   ],
   ['install', 'lastApplied after an install', /call noteSnapshot/],
-])('part6, %s: the hint for “%s”', { tags: 'slow' }, (method, message, hint) => {
+])('part6, %s: the hint for “%s”', (method, message, hint) => {
   const error = { name: 'AssertionError', message }
   expect(hintFor('part6', [method], '', { error })?.description).toMatch(hint)
 })
@@ -96,7 +92,7 @@ test.each([
 test.each([
   ['part2', 'advanceCommitIndex', 'a leader sends missing entries', 'Committing'],
   ['part6', 'install', 'a superseded snapshot', 'Crash safety'],
-])('%s, %s: “%s” can lead to “%s”', { tags: 'slow' }, (part, method, test, chapter) => {
+])('%s, %s: “%s” can lead to “%s”', (part, method, test, chapter) => {
   const message = 'the record (after 9, term 1) is out of sequence'
   const error = { name: 'StorageError', message, diff: '+   "leaderCommit": 2,' }
   expect(hintFor(part, [method], test, { error })?.read?.chapter).toBe(chapter)
@@ -129,9 +125,7 @@ test('a requirement leads to its own section, whichever method has the code', ()
   expect(hint?.read?.chapter).toBe('The election restriction')
 })
 
-test('every graded rule test has a requirement', {
-  tags: 'slow',
-}, () => {
+test('every graded rule test has a requirement', () => {
   for (const part of partsWithExercise(ROOT)) {
     const names = readPlan(ROOT, part)
       .files.filter((file) => /^test\/(rules|service)/.test(file))
@@ -199,9 +193,7 @@ test('a suspect that reads a field added to a reply also names the RPC’s handl
   expect(related('becomeLeader')).toEqual([])
 })
 
-test('an earlier part’s known bug does not explain a later part’s test', {
-  tags: 'slow',
-}, () => {
+test('an earlier part’s known bug does not explain a later part’s test', () => {
   const name = 'an election needs more than half of the current members (4.1)'
   const error = { name: 'AssertionError', message: 'expected false to be true' }
   expect(hintFor('part7', ['majority'], name, { error })).toMatchObject({

@@ -7,7 +7,6 @@ import { ROOT } from '../../../src/base/cli/root.ts'
 import { readPuzzles } from '../../../src/course/puzzle/puzzles.ts'
 import { solutionForBug } from '../../../src/course/puzzle/solution.ts'
 import { ScratchRepo } from '../../repo/docs/scratch.ts'
-import { SLOW } from '../../sim/explore/helpers.ts'
 
 let scratch: ScratchRepo
 let folder: string
@@ -28,7 +27,7 @@ async function runPuzzle(args: string) {
   return { output, exitCode, json: () => JSON.parse(output) }
 }
 
-test('solving a puzzle moves on to a different one', SLOW, async () => {
+test('solving a puzzle moves on to a different one', async () => {
   const opened = await runPuzzle('')
   expect(opened.exitCode).toBe(0)
   expect(opened.output).toContain(`Puzzle ${first.number}: ${first.bug.part}, easy`)
@@ -64,7 +63,7 @@ test('solving a puzzle moves on to a different one', SLOW, async () => {
   expect(next.json().puzzle).not.toBe(first.number)
 })
 
-test('no file or page gives away the bug’s name', SLOW, async () => {
+test('no file or page gives away the bug’s name', async () => {
   const { output, json } = await runPuzzle(`--puzzle ${first.number} --json`)
   const { log } = json()
   const page = `${log.slice(0, -'.log'.length)}.html`
@@ -80,7 +79,7 @@ test('no file or page gives away the bug’s name', SLOW, async () => {
   }
 })
 
-test('the same puzzle and seed produce the same run', SLOW, async () => {
+test('the same puzzle and seed produce the same run', async () => {
   const args = `--puzzle ${secondPuzzle.number} --seed 3 --json`
   const firstRun = await runPuzzle(args)
   const log = () => readFileSync(join(scratch.folder, firstRun.json().log), 'utf8')
@@ -91,7 +90,7 @@ test('the same puzzle and seed produce the same run', SLOW, async () => {
 })
 
 test('the part’s tests and the explorer run in a puzzle’s directory', {
-  timeout: 4 * SLOW.timeout,
+  timeout: 240_000,
 }, async () => {
   const { output } = await runPuzzle(`--puzzle ${first.number} --json`)
   const { folder: name } = JSON.parse(output)
@@ -111,7 +110,7 @@ test('the part’s tests and the explorer run in a puzzle’s directory', {
   expect(explored.output).toContain(`npm run explore -- ${name}`)
 })
 
-test('a fixed copy passes the run', SLOW, async () => {
+test('a fixed copy passes the run', async () => {
   await runPuzzle(`--puzzle ${first.number}`)
   const unfixed = await runPuzzle('--again')
   expect(unfixed.exitCode).toBe(1)
@@ -133,7 +132,7 @@ test('a fixed copy passes the run', SLOW, async () => {
   })
 })
 
-test('giving up reveals the bug, and the puzzle does not come back', SLOW, async () => {
+test('giving up reveals the bug, and the puzzle does not come back', async () => {
   const { number } = (await runPuzzle('--next --difficulty hard --json')).json()
   const gaveUp = await runPuzzle('--give-up --json')
   const { explanation } = gaveUp.json()
@@ -164,14 +163,14 @@ test.each([
   ['--part part99', 'there is no part99'],
   ['--difficulty fiendish', 'Allowed choices are easy, medium, hard'],
   ['--hint --give-up', 'cannot be used with'],
-])('puzzle %s fails with a clear error', SLOW, async (args, message) => {
+])('puzzle %s fails with a clear error', async (args, message) => {
   const { output, exitCode } = await runPuzzle(args)
   expect(exitCode).toBe(2)
   expect(output).toContain(message)
   expect(output).not.toMatch(/\n\s+at /)
 })
 
-test('--reset clears progress but keeps the directories', SLOW, async () => {
+test('--reset clears progress but keeps the directories', async () => {
   await runPuzzle(`--puzzle ${first.number}`)
   expect(await runPuzzle('--reset')).toMatchObject({ exitCode: 0 })
   expect(existsSync(folder)).toBe(true)

@@ -169,9 +169,7 @@ test('timers may notify, throw and repeat, and none outlives the run', async () 
   expect(notify.mock.calls.length).toBe(0)
 })
 
-test('a timer that would exit never makes a failing run pass', {
-  tags: 'slow',
-}, async () => {
+test('a timer that would exit never makes a failing run pass', async () => {
   const runWith = (callback: string, limit: number) => {
     const script = `import { exit } from 'node:process'
       import { simulate } from './tools/src/library/simulate/index.ts'

@@ -5,12 +5,7 @@ import { readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { freePorts } from '../../../src/live/processes/ports.ts'
-import {
-  run,
-  SERVER_PARTS,
-  TIMEOUT_MS,
-  toolCommand,
-} from '../../support/start-command.ts'
+import { run, SERVER_PARTS, toolCommand } from '../../support/start-command.ts'
 import { tempFolder } from '../../support/temp-folder.ts'
 
 function failDirectorySync(code: string): string {
@@ -46,7 +41,7 @@ describe.each([
   ],
   ['Alpine', NO_LOCK_ADDON, /^error: file locks are unavailable.*glibc.*$/],
   ['a failing disk', failDirectorySync('EIO'), /^error: EIO: fsync$/],
-])('on %s', { timeout: TIMEOUT_MS }, (_, code, message) => {
+])('on %s', (_, code, message) => {
   test.each([...SERVER_PARTS.map((part) => [part, 'serve']), ['part7', 'restore']])(
     '%s %s prints one error and creates nothing',
     async (part, subcommand) => {
@@ -79,7 +74,7 @@ describe.each([
   })
 })
 
-describe('on Windows', { timeout: TIMEOUT_MS }, () => {
+describe('on Windows', () => {
   /** Only platform.ts takes this for Windows, so that the native addons still load. */
   async function startReplica(code: string) {
     const [cluster, data] = [
@@ -118,7 +113,7 @@ describe('on Windows', { timeout: TIMEOUT_MS }, () => {
   })
 })
 
-describe('the explorer', { timeout: TIMEOUT_MS }, () => {
+describe('the explorer', () => {
   const command = toolCommand('explore', 'part3', '--seeds=10', '--jobs=1', '--no-open')
 
   test('blames missing file locks on the platform, not the part', async () => {
@@ -133,7 +128,7 @@ describe('the explorer', { timeout: TIMEOUT_MS }, () => {
   })
 })
 
-describe('with neither feature', { timeout: TIMEOUT_MS }, () => {
+describe('with neither feature', () => {
   const code = failDirectorySync('EPERM') + NO_LOCK_ADDON
 
   test('a simulated test passes and gets its timeline', async () => {

@@ -13,12 +13,7 @@ import {
   parsePort,
 } from '../../../src/live/processes/port-options.ts'
 import { areFree, freePorts } from '../../../src/live/processes/ports.ts'
-import {
-  run,
-  SERVER_PARTS,
-  TIMEOUT_MS,
-  toolCommand,
-} from '../../support/start-command.ts'
+import { run, SERVER_PARTS, toolCommand } from '../../support/start-command.ts'
 import { tempFolder } from '../../support/temp-folder.ts'
 import { startClusterCommand } from '../cluster/command.ts'
 
@@ -44,7 +39,7 @@ test('two workers never get the same port, and a claim keeps no process alive', 
   expect(new Set([...ours, ...JSON.parse(stdout)]).size).toBe(2500)
 })
 
-describe.each(SERVER_PARTS)('%s serve', { timeout: TIMEOUT_MS }, (part) => {
+describe.each(SERVER_PARTS)('%s serve', (part) => {
   test.each([
     ['Raft', 0],
     ['HTTP', 1],
@@ -60,7 +55,7 @@ describe.each(SERVER_PARTS)('%s serve', { timeout: TIMEOUT_MS }, (part) => {
   })
 })
 
-describe('port options', { timeout: TIMEOUT_MS }, () => {
+describe('port options', () => {
   test.each([
     ['cluster', '--raft-port', 2],
     ['cluster', '--page-port', 0],
@@ -88,9 +83,7 @@ describe('port options', { timeout: TIMEOUT_MS }, () => {
     const { ready } = await startClusterCommand('--servers=2', '--data', data, ...ports)
     expect(new URL(ready.page).port).toBe(`${base + 4}`)
     await expect
-      .poll(() => readFileSync(join(data, 'server-1.log'), 'utf8'), {
-        timeout: TIMEOUT_MS,
-      })
+      .poll(() => readFileSync(join(data, 'server-1.log'), 'utf8'), { timeout: 120_000 })
       .toContain(`"raft":"127.0.0.1:${base + 1}","http":"127.0.0.1:${base + 3}"`)
   })
 

@@ -41,5 +41,4 @@ pageTest.each(['part4', 'part5', 'part6', 'part7'])(
     await page.goto(`http://127.0.0.1:${port}`)
     await expect(send('GET', null)).rejects.toThrow('Failed to fetch')
   },
-  120_000,
 )

@@ -9,10 +9,7 @@ import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest'
-
-/** Real time, since these tests start processes. */
-vi.setConfig({ testTimeout: 120_000 })
+import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 
 const TOOLS = join(import.meta.dirname, '../../..')
 const FIND_MODULE = pathToFileURL(join(TOOLS, 'src/repo/browser/find.ts')).href

@@ -22,10 +22,8 @@ import { BASE, serveSite } from './site.ts'
 
 /** Real time allowed for building the site and launching a browser. */
 const BUILD_TIMEOUT_MS = 1_500_000
-const TIMEOUT_MS = 120_000
 /** Shorter than the test timeout, so that a failure names the step. */
 const STEP_TIMEOUT_MS = 90_000
-vi.setConfig({ testTimeout: TIMEOUT_MS })
 
 const siteDir = mkdtempSync(join(tmpdir(), 'raft-site-'))
 let browser: Browser

@@ -9,7 +9,7 @@ import { type ExploreOptions, shardSeedRange } from '../../../src/sim/explore/op
 import { seeded } from '../../../src/sim/harness/seeded.ts'
 import { runHere } from '../../support/run-here.ts'
 import { sharedTempFolder } from '../../support/temp-folder.ts'
-import { findFailingSeed, SLOW } from './helpers.ts'
+import { findFailingSeed } from './helpers.ts'
 
 const directory = sharedTempFolder()
 
@@ -37,7 +37,7 @@ function run(program: 'explore' | 'gallery', ...args: string[]) {
   return runHere(`tools/src/sim/${program}/cli.ts`, ...args)
 }
 
-test('explore runs the seeds and reports its throughput', SLOW, async () => {
+test('explore runs the seeds and reports its throughput', async () => {
   const { exitCode, stdout, stderr } = await run('explore', 'part1', '--seeds', '50')
   expect(stderr).toBe('')
   expect(exitCode).toBe(0)
@@ -45,7 +45,7 @@ test('explore runs the seeds and reports its throughput', SLOW, async () => {
   expect(stdout).toMatch(/per CPU second: [\d,]+ s simulated, [\d,]+ events/)
 })
 
-test('explore --json prints a single object', SLOW, async () => {
+test('explore --json prints a single object', async () => {
   const args = ['part2', '--seeds', '30', '--from', '7', '--servers', '3', '--json']
   const { exitCode, stdout } = await run('explore', ...args)
   expect(exitCode).toBe(0)
@@ -63,7 +63,7 @@ test.each([
   [['part1', '--merge', 'a.json'], 'shard files already name the part'],
   [['--merge', 'package.json'], 'package.json was not written by explore --out'],
   [['--replay', 'no-such-file.json'], 'cannot read no-such-file.json'],
-])('explore %j fails with a clear error', SLOW, async (args, message) => {
+])('explore %j fails with a clear error', async (args, message) => {
   const { exitCode, stdout, stderr } = await run('explore', ...args)
   expect(exitCode).toBe(2)
   expect(stdout).toBe('')
@@ -71,7 +71,7 @@ test.each([
   expect(stderr).not.toMatch(/\n\s+at /)
 })
 
-test('a saved case replays with the same violation', SLOW, async () => {
+test('a saved case replays with the same violation', async () => {
   const { schedule, seed, violation } = await findFailingSeed('half-is-enough', 100)
   const file = join(directory, 'case.json')
   const bugName = 'half-is-enough'
@@ -98,7 +98,7 @@ test.each([
       schedule: { ...EMPTY_SCHEDULE, faults: [{ atMs: 1, kind: 'quake' }] },
     },
   ],
-])('a case that %s is rejected', SLOW, async (_what, savedCase) => {
+])('a case that %s is rejected', async (_what, savedCase) => {
   const file = join(directory, 'other.json')
   writeFileSync(file, JSON.stringify(savedCase))
   const { exitCode, stderr } = await run('explore', '--replay', file)
@@ -106,7 +106,7 @@ test.each([
   expect(stderr).toContain(`error: ${file} is not a valid explorer case: `)
 })
 
-test('gallery run finds a bug, shrinks it and writes its timeline', SLOW, async () => {
+test('gallery run finds a bug, shrinks it and writes its timeline', async () => {
   const args = ['run', 'second-vote', '--no-open', '--out-dir', directory]
   const { exitCode, stdout } = await run('gallery', ...args)
   expect(exitCode).toBe(0)
@@ -114,7 +114,7 @@ test('gallery run finds a bug, shrinks it and writes its timeline', SLOW, async 
   expect(stdout).toMatch(/Timeline: file:\S+second-vote\S*\.html/)
 })
 
-test('gallery run fails if the bug is not found', SLOW, async () => {
+test('gallery run fails if the bug is not found', async () => {
   const args = ['run', 'figure-8', '--seeds', '1', '--json']
   const { exitCode, stdout } = await run('gallery', ...args)
   expect(exitCode).toBe(1)
@@ -146,7 +146,7 @@ test('gallery run --all reports every bug, and fails if it misses one', async ()
   expect(stdout).toContain(` of ${bugs.length} bugs found`)
 })
 
-test('gallery rejects an unknown bug name', SLOW, async () => {
+test('gallery rejects an unknown bug name', async () => {
   const { exitCode, stderr } = await run('gallery', 'show', 'no-such-thing')
   expect(exitCode).toBe(2)
   expect(stderr).toBe(
@@ -154,7 +154,7 @@ test('gallery rejects an unknown bug name', SLOW, async () => {
   )
 })
 
-test('merged shards report the same results as a single run', SLOW, async () => {
+test('merged shards report the same results as a single run', async () => {
   const searchArgs = ['part2', '--seeds', '31', '--from', '7', '--servers', '3']
   const shards = [1, 2, 3].map((i) => ({ i, file: join(directory, `share-${i}.json`) }))
   for (const { i, file } of shards) {
@@ -181,7 +181,7 @@ test('merged shards report the same results as a single run', SLOW, async () => 
   expect(merged.exitCode).toBe(0)
 })
 
-test('merging shards reports the lowest failing seed', SLOW, async () => {
+test('merging shards reports the lowest failing seed', async () => {
   const searchOptions = {
     part: 'part1',
     seeds: 40,

@@ -6,7 +6,7 @@ import { describeSchedule } from '../../../src/sim/explore/describe.ts'
 import { loadPart } from '../../../src/sim/explore/load.ts'
 import { runSchedule } from '../../../src/sim/explore/run.ts'
 import type { Schedule } from '../../../src/sim/explore/schedule.ts'
-import { loadEditedPart, SLOW } from './helpers.ts'
+import { loadEditedPart } from './helpers.ts'
 
 const NO_FAULTS: Schedule = {
   seed: 1,
@@ -20,7 +20,6 @@ const NO_FAULTS: Schedule = {
 
 test.each(['part4', 'part5', 'part7'])(
   'a client that waits for a frozen server is a violation in %s',
-  SLOW,
   async (name) => {
     const part = await loadPart(await compilePart(name))
     const hedgeDelay = /(?<=const HEDGE_AFTER_MS = ).*/

@@ -10,9 +10,6 @@ import type { Schedule } from '../../../src/sim/explore/schedule.ts'
 import { generatorOptionsFor } from '../../../src/sim/explore/search.ts'
 import type { Part } from '../../../src/sim/simulator/part.ts'
 
-/** For tests that start processes or run searches, which are slow on a busy machine. */
-export const SLOW = { timeout: 60_000 }
-
 export interface FoundBug {
   readonly part: Part
   readonly seed: number

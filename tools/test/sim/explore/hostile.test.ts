@@ -13,7 +13,7 @@ import { runSchedule } from '../../../src/sim/explore/run.ts'
 import { generatorOptionsFor } from '../../../src/sim/explore/search.ts'
 import { makePipe } from '../../support/pipe.ts'
 import { sharedTempFolder } from '../../support/temp-folder.ts'
-import { defaultSchedule, SLOW } from './helpers.ts'
+import { defaultSchedule } from './helpers.ts'
 
 const directory = sharedTempFolder()
 
@@ -52,7 +52,7 @@ async function exploreWithInjected(snippet: string, options: SearchOptions) {
   }
 }
 
-describe('a part', SLOW, () => {
+describe('a part', () => {
   test('that hangs is reported with its seed', async () => {
     const { found, seeds } = await exploreWithInjected('for (;;) {}', {
       seeds: 40,
@@ -131,26 +131,22 @@ describe('a part', SLOW, () => {
   })
 })
 
-test(
-  'an unwritable temp directory is a system error, not a violation',
-  SLOW,
-  async () => {
-    const part = await loadPart(await compilePart('part3'))
-    const schedules = Array.from({ length: 50 }, (_, seed) =>
-      defaultSchedule(part, seed, 0.1),
-    )
-    const schedule = schedules.find(({ file }) => file !== null)
-    expect(schedule).toBeDefined()
-    vi.stubEnv('TMPDIR', join(directory, 'no such folder'))
-    try {
-      await expect(
-        runSchedule(part, schedule ?? defaultSchedule(part, 1)),
-      ).rejects.toThrow('ENOENT')
-    } finally {
-      vi.unstubAllEnvs()
-    }
-  },
-)
+test('an unwritable temp directory is a system error, not a violation', async () => {
+  const part = await loadPart(await compilePart('part3'))
+  const schedules = Array.from({ length: 50 }, (_, seed) =>
+    defaultSchedule(part, seed, 0.1),
+  )
+  const schedule = schedules.find(({ file }) => file !== null)
+  expect(schedule).toBeDefined()
+  vi.stubEnv('TMPDIR', join(directory, 'no such folder'))
+  try {
+    await expect(
+      runSchedule(part, schedule ?? defaultSchedule(part, 1)),
+    ).rejects.toThrow('ENOENT')
+  } finally {
+    vi.unstubAllEnvs()
+  }
+})
 
 const SCHEDULE = {
   seed: 1,
@@ -173,7 +169,7 @@ const withFault = (fault: object) => withSchedule({ faults: [{ atMs: 1, ...fault
 describe('a case', () => {
   const file = join(directory, 'case.json')
 
-  test('that was generated can be saved and read back', SLOW, async () => {
+  test('that was generated can be saved and read back', async () => {
     for (const name of ['part1', 'part2', 'part3']) {
       const part = await loadPart(await compilePart(name))
       for (let seed = 1; seed <= 100; seed += 1) {
@@ -285,7 +281,7 @@ test('a case in UTF-16 without a byte order mark is rejected with the remedy', a
   await expect(readCase(path)).rejects.toThrow('save it as UTF-8')
 })
 
-test('a replay does not overwrite its case file', SLOW, async () => {
+test('a replay does not overwrite its case file', async () => {
   const main = join(ROOT, 'tools/src/sim/explore/cli.ts')
   const file = join(directory, 'replay.log')
   writeFileSync(file, JSON.stringify(VALID_CASE))

@@ -7,7 +7,7 @@ import { FAULT_KINDS, type Schedule } from '../../../src/sim/explore/schedule.ts
 import { generatorOptionsFor } from '../../../src/sim/explore/search.ts'
 import { takeCoverage } from '../../../src/sim/simulator/coverage.ts'
 import { quote } from '../../support/quote.ts'
-import { defaultSchedule, loadEditedPart, SLOW } from './helpers.ts'
+import { defaultSchedule, loadEditedPart } from './helpers.ts'
 
 const part7 = await loadPart(await compilePart('part7'))
 
@@ -17,7 +17,7 @@ test('a removed server causes no Bounded Work violation', async () => {
   expect((await runSchedule(part7, schedule)).violation).toBeNull()
 })
 
-test('a leader that floods a follower is caught after a removal', SLOW, async () => {
+test('a leader that floods a follower is caught after a removal', async () => {
   const schedule: Schedule = {
     seed: 1,
     servers: 4,

@@ -9,7 +9,7 @@ import { type Schedule, STABLE_SEEDS } from '../../../src/sim/explore/schedule.t
 import { generatorOptionsFor } from '../../../src/sim/explore/search.ts'
 import type { Part } from '../../../src/sim/simulator/part.ts'
 import { quote } from '../../support/quote.ts'
-import { defaultSchedule, loadEditedPart, SLOW } from './helpers.ts'
+import { defaultSchedule, loadEditedPart } from './helpers.ts'
 
 const part5 = await loadPart(await compilePart('part5'))
 const seeds = Array.from({ length: 100 }, (_, i) => i + 1)
@@ -80,7 +80,6 @@ test('a schedule with mixed timeouts can be described and saved', () => {
 })
 
 test('the explorer finds a follower whose short timeout breaks a lease', {
-  ...SLOW,
   tags: 'slow',
 }, async () => {
   const part = await loadEditedPart(

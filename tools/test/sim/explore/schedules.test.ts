@@ -16,7 +16,7 @@ import {
   type WalScenario,
 } from '../../../src/sim/explore/wal-scenario.ts'
 import type { Part } from '../../../src/sim/simulator/part.ts'
-import { defaultSchedule, findFailingSeed, SLOW } from './helpers.ts'
+import { defaultSchedule, findFailingSeed } from './helpers.ts'
 
 const part1 = await loadPart(await compilePart('part1'))
 const part3 = await loadPart(await compilePart('part3'))
@@ -164,34 +164,26 @@ test('a majority must make progress without the permanently isolated servers', a
   ])
 })
 
-test(
-  'an exception in a server is a violation that includes the error',
-  SLOW,
-  async () => {
-    const { violation } = await findFailingSeed('commit-beyond-log', 100)
-    expect(violation.invariant).toBe('No Exceptions')
-    expect(violation.message).toContain('TypeError')
-  },
-)
+test('an exception in a server is a violation that includes the error', async () => {
+  const { violation } = await findFailingSeed('commit-beyond-log', 100)
+  expect(violation.invariant).toBe('No Exceptions')
+  expect(violation.message).toContain('TypeError')
+})
 
 test('servers that send messages endlessly are stopped', { tags: 'slow' }, async () => {
   const { violation } = await findFailingSeed('endless-retransmission', 100)
   expect(violation.invariant).toBe('Bounded Work')
 })
 
-test(
-  'failing to recover is a violation that lists each server’s state',
-  SLOW,
-  async () => {
-    const { violation } = await findFailingSeed('next-not-moved', 100)
-    expect(violation.invariant).toBe('Availability')
-    expect(violation.message).toMatch(
-      /server 0 is (Leader|Follower) in term \d+, committed/,
-    )
-  },
-)
+test('failing to recover is a violation that lists each server’s state', async () => {
+  const { violation } = await findFailingSeed('next-not-moved', 100)
+  expect(violation.invariant).toBe('Availability')
+  expect(violation.message).toMatch(
+    /server 0 is (Leader|Follower) in term \d+, committed/,
+  )
+})
 
-test('an unstable leader is a violation', SLOW, async () => {
+test('an unstable leader is a violation', async () => {
   const { violation } = await findFailingSeed('heartbeats-once', 100)
   expect(violation.message).toMatch(/within 400 ms it is|did not last for 150 ms/)
 })

@@ -6,7 +6,7 @@ import {
 import { runSchedule } from '../../../src/sim/explore/run.ts'
 import type { Schedule } from '../../../src/sim/explore/schedule.ts'
 import { shrink } from '../../../src/sim/explore/shrink.ts'
-import { findFailingSeed, SLOW } from './helpers.ts'
+import { findFailingSeed } from './helpers.ts'
 
 /** A small budget keeps the tests fast. */
 const MAX_EVENTS = 300_000
@@ -28,7 +28,7 @@ test('a shrunk schedule is smaller and violates the same invariant', {
   }
 })
 
-test('the half-is-enough bug shrinks to two servers and no faults', SLOW, async () => {
+test('the half-is-enough bug shrinks to two servers and no faults', async () => {
   const { part, schedule, violation } = await findFailingSeed('half-is-enough', 100)
   const shrunk = (await shrink(part, schedule, violation, MAX_EVENTS)).schedule
   expect({ servers: shrunk.servers, faults: shrunk.faults }).toEqual({
@@ -37,7 +37,7 @@ test('the half-is-enough bug shrinks to two servers and no faults', SLOW, async 
   })
 })
 
-test('shrinking a minimal schedule changes nothing', SLOW, async () => {
+test('shrinking a minimal schedule changes nothing', async () => {
   const { part, schedule, violation } = await findFailingSeed('half-is-enough', 100)
   const shrunk = await shrink(part, schedule, violation, MAX_EVENTS)
   const reshrunk = await shrink(part, shrunk.schedule, shrunk.violation, MAX_EVENTS)

@@ -9,7 +9,7 @@ import {
 } from '../../../src/sim/explore/model-check.ts'
 import { search } from '../../../src/sim/model-check/task.ts'
 import { sharedTempFolder } from '../../support/temp-folder.ts'
-import { loadPartWithBug, SLOW } from './helpers.ts'
+import { loadPartWithBug } from './helpers.ts'
 
 const directory = sharedTempFolder()
 
@@ -19,7 +19,7 @@ function explore(...args: string[]) {
   return execa(process.execPath, ['--import', 'tsx', main, ...args], options)
 }
 
-test('--model-check reports its bounds and finds no violation', SLOW, async () => {
+test('--model-check reports its bounds and finds no violation', async () => {
   const { exitCode, stdout, stderr } = await explore('part1', '--model-check')
   expect(stderr).toBe('')
   expect(exitCode).toBe(0)
@@ -29,7 +29,7 @@ test('--model-check reports its bounds and finds no violation', SLOW, async () =
   expect(stdout).toContain('--model-check --servers 3 --timeouts 2 --heartbeats 0 ')
 })
 
-test('the search is inconclusive when it hits its time limit', SLOW, async () => {
+test('the search is inconclusive when it hits its time limit', async () => {
   const { exitCode, stdout } = await explore('part1', '--timeouts', '9', '--limit', '1')
   expect(stdout).toMatch(
     /^3 servers, 9 timeouts: inconclusive after [\d,]+ states: the time limit/,
@@ -37,7 +37,7 @@ test('the search is inconclusive when it hits its time limit', SLOW, async () =>
   expect(exitCode).toBe(3)
 })
 
-test('--json prints a single object', SLOW, async () => {
+test('--json prints a single object', async () => {
   const { stdout } = await explore('part2', '--timeouts', '1', '--json')
   expect(JSON.parse(stdout)).toMatchObject({
     part: 'part2',
@@ -60,7 +60,7 @@ test.each([
   ],
   [['part1', '--timeouts', 'many'], 'It must be a whole number'],
   [['part2', '--after', 'the end'], 'unknown --after state "the end"'],
-])('explore %j fails with a clear error', SLOW, async (args, message) => {
+])('explore %j fails with a clear error', async (args, message) => {
   const { exitCode, stdout, stderr } = await explore(...args)
   expect(exitCode).toBe(2)
   expect(stdout).toBe('')
@@ -68,32 +68,28 @@ test.each([
   expect(stderr).not.toMatch(/\n\s+at /)
 })
 
-test(
-  'the Figure 8 bug is found with --after, then saved and replayed',
-  SLOW,
-  async () => {
-    const part = await loadPartWithBug('figure-8')
-    const after = ['figure 8 (c)']
-    const options = { timeouts: 1, heartbeats: 2, after, limit: 120 }
-    const task = createModelCheckTask(part, 'part2', options)
-    const foundCase = caseFromReport('part2', task, search(part, task))
-    expect(foundCase?.violation.message).toMatch(
-      /^Leader Completeness: server \d is leader of term 4 without entry 1, which was committed in term 3$/,
-    )
-    const file = join(directory, 'figure-8.json')
-    await saveCase(file, {
-      ...(foundCase as NonNullable<typeof foundCase>),
-      mistake: 'figure-8',
-    })
-    expect((await readCase(file)).schedule).toEqual(foundCase?.schedule)
-    const { exitCode, stdout } = await explore(
-      '--replay',
-      file,
-      '--no-open',
-      '--out-dir',
-      directory,
-    )
-    expect(stdout).toContain(foundCase?.violation.message)
-    expect(exitCode).toBe(1)
-  },
-)
+test('the Figure 8 bug is found with --after, then saved and replayed', async () => {
+  const part = await loadPartWithBug('figure-8')
+  const after = ['figure 8 (c)']
+  const options = { timeouts: 1, heartbeats: 2, after, limit: 120 }
+  const task = createModelCheckTask(part, 'part2', options)
+  const foundCase = caseFromReport('part2', task, search(part, task))
+  expect(foundCase?.violation.message).toMatch(
+    /^Leader Completeness: server \d is leader of term 4 without entry 1, which was committed in term 3$/,
+  )
+  const file = join(directory, 'figure-8.json')
+  await saveCase(file, {
+    ...(foundCase as NonNullable<typeof foundCase>),
+    mistake: 'figure-8',
+  })
+  expect((await readCase(file)).schedule).toEqual(foundCase?.schedule)
+  const { exitCode, stdout } = await explore(
+    '--replay',
+    file,
+    '--no-open',
+    '--out-dir',
+    directory,
+  )
+  expect(stdout).toContain(foundCase?.violation.message)
+  expect(exitCode).toBe(1)
+})

@@ -8,9 +8,6 @@ import {
 } from '../../../src/sim/model-check/search.ts'
 import type { Part } from '../../../src/sim/simulator/part.ts'
 
-/** Searches can take a while on a busy machine. */
-export const SLOW = { timeout: 120_000 }
-
 export async function loadNamedPart(name: string): Promise<Part> {
   return loadPart(await compilePart(name))
 }

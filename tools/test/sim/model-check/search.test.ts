@@ -16,7 +16,6 @@ import {
   boundsWith,
   loadNamedPart,
   loadPartWithBug,
-  SLOW,
   searchAll,
   successors,
 } from './helpers.ts'
@@ -183,7 +182,6 @@ test.each([
   ['vote-not-saved', { timeouts: 2, crashes: 1 }, 3, 'One Vote per Term'],
 ] as const)(
   'the shortest trace for %s reproduces in the simulator',
-  SLOW,
   async (name, bounds, servers, invariant) => {
     const part = await loadPartWithBug(name)
     const result = searchAll(part, bounds, servers)

@@ -24,7 +24,7 @@ import {
 } from '../../../src/sim/model-check/task.ts'
 import type { Part } from '../../../src/sim/simulator/part.ts'
 import { quote } from '../../support/quote.ts'
-import { boundsWith, loadNamedPart, loadPartWithBug, SLOW } from './helpers.ts'
+import { boundsWith, loadNamedPart, loadPartWithBug } from './helpers.ts'
 
 type Edit = readonly [from: string, to: string]
 
@@ -87,14 +87,14 @@ describe.each(
     ],
   }),
 )('with votes in %s', (_, edits) => {
-  test('correct code passes', SLOW, async () => {
+  test('correct code passes', async () => {
     expect(modelCheck(await loadEditedPart(...edits), 1)).toMatchObject({
       isAll: true,
       inconclusive: null,
     })
   })
 
-  test('two leaders are found', SLOW, async () => {
+  test('two leaders are found', async () => {
     const { violation } = modelCheck(await loadEditedPart(...edits, GRANTS_ALL), 2)
     expect(violation?.invariant).toBe('Election Safety')
   })
@@ -112,7 +112,7 @@ test.each([
   ['setTimeout(() => {})', 'async'],
   ['this.currentTerm += elections++', 'shared'],
   ['if (this.id >= 0) return', 'noLeader'],
-] as const)('an election that runs %s is inconclusive', SLOW, async (code, reason) => {
+] as const)('an election that runs %s is inconclusive', async (code, reason) => {
   const globals = () => [Date, Date.now, Math.random, Promise, setTimeout]
   const before = globals()
   const report = modelCheck(
@@ -127,7 +127,7 @@ test.each([
   expect(globals()).toEqual(before)
 })
 
-test('state that only another server disturbs is detected', SLOW, async () => {
+test('state that only another server disturbs is detected', async () => {
   const part = await loadEditedPart(
     inModule('let latest'),
     inElection('latest = this.id'),
@@ -136,7 +136,7 @@ test('state that only another server disturbs is detected', SLOW, async () => {
   expect(modelCheck(part, 2).inconclusive).toBe(INCONCLUSIVE_REASONS.shared)
 })
 
-test('a counterexample must reproduce on fresh code', SLOW, async () => {
+test('a counterexample must reproduce on fresh code', async () => {
   const part = await loadPartWithBug('second-vote')
   const report = modelCheck(part, 2)
   expect(recheck(part, report).violation).not.toBeNull()
@@ -160,18 +160,14 @@ test.each([
   ['part2', { timeouts: 1, commands: 1, heartbeats: 1 }],
   ['part3', { timeouts: 1, commands: 1, crashes: 1 }],
   ['part1', { timeouts: 2, doubled: 1 }],
-])(
-  'replay and copying reach the same visible states in %s',
-  SLOW,
-  async (name, bounds) => {
-    const part = await loadNamedPart(name)
-    const monitor = new NondeterminismMonitor()
-    expect(visibleStates(new ModelChecker(part, 2, true, monitor), bounds)).toEqual(
-      visibleStates(new ModelChecker(part, 2), bounds),
-    )
-    expect(monitor.reason).toBeNull()
-  },
-)
+])('replay and copying reach the same visible states in %s', async (name, bounds) => {
+  const part = await loadNamedPart(name)
+  const monitor = new NondeterminismMonitor()
+  expect(visibleStates(new ModelChecker(part, 2, true, monitor), bounds)).toEqual(
+    visibleStates(new ModelChecker(part, 2), bounds),
+  )
+  expect(monitor.reason).toBeNull()
+})
 
 function visibleStates(checker: ModelChecker, bounds: Partial<Bounds>): Set<string> {
   const states = new Set<string>()
