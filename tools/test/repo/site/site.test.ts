@@ -6,7 +6,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core'
-import { afterAll, beforeAll, expect, inject, test, vi } from 'vitest'
+import { afterAll, beforeAll, expect, inject, onTestFinished, test, vi } from 'vitest'
 import { CHAPTERS, GUIDES } from '../../../../docs/.vitepress/sidebar.ts'
 import cases from '../../../../playground/src/explorer/cases.json' with { type: 'json' }
 import { ROOT } from '../../../src/base/cli/root.ts'
@@ -65,16 +65,23 @@ const READY_SELECTORS: Readonly<Record<string, string>> = {
   puzzles: '.listing .line',
 }
 
-/** Opens the playground at a link, and collects the page's errors. */
-async function openPlayground(hash: string, options: BrowserContextOptions = DESKTOP) {
+/** Opens a blank page that lasts until the test ends, and collects its errors. */
+async function newPage(options: BrowserContextOptions = DESKTOP) {
   const page = await browser.newPage(options)
+  onTestFinished(() => page.close())
+  // A busy machine shouldn't fail the test.
+  page.setDefaultTimeout(STEP_TIMEOUT_MS)
   const errors: string[] = []
   page.on('pageerror', (error) => errors.push(String(error)))
+  return { page, errors }
+}
+
+/** Opens the playground at a link, and collects the page's errors. */
+async function openPlayground(hash: string, options: BrowserContextOptions = DESKTOP) {
+  const { page, errors } = await newPage(options)
   page.on('console', (message) => {
     if (message.type() === 'error') errors.push(message.text())
   })
-  // A busy machine shouldn't fail the test.
-  page.setDefaultTimeout(STEP_TIMEOUT_MS)
   await page.goto(`${server.address}/playground.html#${hash}`)
   await page.locator('.playground').waitFor()
   const press = (name: string) => page.getByRole('button', { name, exact: true }).click()
@@ -83,8 +90,7 @@ async function openPlayground(hash: string, options: BrowserContextOptions = DES
 
 /** Opens the home page and waits for its script, without which input is ignored. */
 async function openHome(options: BrowserContextOptions = DESKTOP) {
-  const page = await browser.newPage(options)
-  page.setDefaultTimeout(STEP_TIMEOUT_MS)
+  const { page } = await newPage(options)
   await page.goto(`${server.address}/`)
   await page.locator('.election .node').first().waitFor()
   return page
@@ -205,7 +211,7 @@ test('the gallery lists every bug, with its invariant and its run', () => {
   const rows = readHtml('gallery').split('<details').slice(1)
   for (const { name } of readGallery().bugs) {
     const row = rows.find((row) => row.includes(`id="${name}"`))
-    expect(row, name).toMatch(/<small>\w.*Seen:.*@@/s)
+    expect(row, name).toMatch(/<small>\w.*Seen:.*TIMEOUT_MS/s)
     expect(row?.includes(`mistake=${name}&`), name).toBe(!(name in cases))
   }
 })
@@ -235,13 +241,10 @@ test('a chapter’s timeline link names the moment that its text discusses', () 
 
 /** Opens a chapter, follows one of its links, and collects errors along the way. */
 async function followLink(chapter: string, name: string) {
-  const page = await browser.newPage(DESKTOP)
-  const errors: string[] = []
-  page.on('pageerror', (error) => errors.push(String(error)))
+  const { page, errors } = await newPage()
   page.on('response', (response) => {
     if (response.status() >= 400) errors.push(response.url())
   })
-  page.setDefaultTimeout(STEP_TIMEOUT_MS)
   await page.goto(`${server.address}/${chapter}.html`)
   // Once the app is mounted, its router sees the click.
   await page.waitForFunction('document.querySelector("#app").__vue_app__')
@@ -259,7 +262,6 @@ pageTest.each([
   expect(await back.getAttribute('href')).toBe(`../../${chapter}.html`)
   expect(await page.locator('script[src]').count()).toBe(1)
   expect(errors).toEqual([])
-  await page.close()
 })
 
 pageTest.each([
@@ -267,8 +269,7 @@ pageTest.each([
   ['a chapter', 'problems', 'details[open] a[href*="part"]'],
   ['a timeline', 'part1', '.vp-doc li .timeline-link a'],
 ])('Back and Forward keep the place after a link to %s', async (_, name, selector) => {
-  const page = await browser.newPage(DESKTOP)
-  page.setDefaultTimeout(STEP_TIMEOUT_MS)
+  const { page } = await newPage()
   await page.goto(`${server.address}/${name}.html`)
   await page.waitForFunction('history.state?.entry')
   for (const i of [0, 1]) await page.locator('.vp-doc summary').nth(i).click()
@@ -299,7 +300,6 @@ pageTest.each([
   await expect.poll(place, { timeout: STEP_TIMEOUT_MS }).toEqual(before)
   await page.goForward()
   await expect.poll(place, { timeout: STEP_TIMEOUT_MS }).toEqual(after)
-  await page.close()
 })
 
 pageTest('Copy takes a block’s commands, or an experiment’s new code', async () => {
@@ -319,7 +319,6 @@ pageTest('Copy takes a block’s commands, or an experiment’s new code', async
   expect(await copy('console', 'start()')).toMatch(
     /^start\(\) \{\n.*\n {2}\}\nctl\(\).* hello\nctl .* table$/s,
   )
-  await page.close()
 })
 
 onEachScreen('output wraps, and options stay whole', async (options) => {
@@ -341,7 +340,6 @@ onEachScreen('output wraps, and options stay whole', async (options) => {
   expect(Math.max(...overhangs)).toBeLessThan(0)
   const rowCounts = await measure('code .option', 'range.getClientRects().length')
   expect(new Set(rowCounts)).toEqual(new Set([1]))
-  await page.close()
 })
 
 pageTest('an experiment links to its bug’s run in the playground', async () => {
@@ -349,7 +347,6 @@ pageTest('an experiment links to its bug’s run in the playground', async () =>
   await page.getByRole('button', { name: 'Run until it breaks' }).click()
   await page.locator('.alarm', { hasText: 'Leader Completeness' }).waitFor()
   expect(errors).toEqual([])
-  await page.close()
 })
 
 pageTest('a chapter opens its diff, which links back to the chapter', async () => {
@@ -362,12 +359,10 @@ pageTest('a chapter opens its diff, which links back to the chapter', async () =
   await page.locator('a[href^="../../part2.html#"]:visible').first().click()
   await page.locator('.diff-link').waitFor()
   expect(errors).toEqual([])
-  await page.close()
 })
 
 pageTest('search leads from every glossary term to its chapter and entry', async () => {
-  const page = await browser.newPage(DESKTOP)
-  page.setDefaultTimeout(STEP_TIMEOUT_MS)
+  const { page } = await newPage()
   await page.clock.install()
   await page.goto(`${server.address}/glossary.html`)
   await page.waitForFunction('document.querySelector("#app").__vue_app__')
@@ -403,7 +398,6 @@ pageTest('search leads from every glossary term to its chapter and entry', async
     ['commitUpTo', 'source/part2-src-raft-ts.html#L'],
   ] as const)
     expect.soft((await topThree(query))[0], query).toContain(BASE + first)
-  await page.close()
 })
 
 pageTest('search finds a definition in the code and links to its line', async () => {
@@ -417,12 +411,10 @@ pageTest('search finds a definition in the code and links to its line', async ()
   const line = page.locator('.linked-line')
   await line.waitFor()
   expect(await line.textContent()).toContain('private becomeFollower(')
-  await page.close()
 })
 
 pageTest('an excerpt in a chapter links to its source line', async () => {
-  const page = await browser.newPage(DESKTOP)
-  page.setDefaultTimeout(STEP_TIMEOUT_MS)
+  const { page } = await newPage()
   await page.goto(`${server.address}/part1.html`)
   const link = page.locator('p > sub a').first()
   const code = page.locator('div:has(+ p > sub) .line').first()
@@ -431,7 +423,6 @@ pageTest('an excerpt in a chapter links to its source line', async () => {
   await page.locator('.linked-line').waitFor()
   expect((await page.locator('.linked-line').textContent())?.trim()).toBe(firstLine)
   expect(page.url()).toMatch(/source\/part1-src-[\w-]+\.html#L\d+$/)
-  await page.close()
 })
 
 pageTest(
@@ -452,7 +443,6 @@ pageTest(
     await page.locator('.transport').waitFor()
     await page.locator('.node.role-leader', { hasNotText: 'term 1' }).waitFor()
     expect(await terms()).toEqual(before)
-    await page.close()
   },
 )
 
@@ -485,7 +475,6 @@ for (const [colorScheme, device] of [
         allProblems.push(...problems.map((problem) => `${name}: ${problem}`))
       }
       expect(allProblems).toEqual([])
-      await page.close()
     },
   )
 
@@ -503,7 +492,6 @@ pageTest('code and the home page’s election fit in half of a screen', async ()
       )
     expect(cutOff).toEqual([])
   }
-  await page.close()
 })
 
 pageTest('the search dialog is accessible', async () => {
@@ -512,7 +500,6 @@ pageTest('the search dialog is accessible', async () => {
   await page.locator('#localsearch-input').fill('election')
   await page.locator('.results .result').first().waitFor()
   expect(await seriousAccessibilityProblems(page, '.VPLocalSearchBox')).toEqual([])
-  await page.close()
 })
 
 pageTest('a first visit can crash the leader and commit a command', async () => {
@@ -535,7 +522,6 @@ pageTest('a first visit can crash the leader and commit a command', async () => 
   await press('Keys')
   expect(await page.locator('.key-help').textContent()).not.toMatch(/crash|command/)
   expect(errors).toEqual([])
-  await page.close()
 })
 
 pageTest('Figure 8 can be built by hand, by dropping messages', async () => {
@@ -610,7 +596,6 @@ pageTest('Figure 8 can be built by hand, by dropping messages', async () => {
   await page.reload()
   await expect.poll(logs, { timeout: STEP_TIMEOUT_MS }).toEqual(ending)
   expect(errors).toEqual([])
-  await page.close()
 })
 
 pageTest('a scene moves by caption, and can be taken over and resumed', async () => {
@@ -653,7 +638,6 @@ pageTest('a scene moves by caption, and can be taken over and resumed', async ()
   await menu.selectOption('snapshot')
   await page.locator('.problem', { hasText: 'Could not load' }).waitFor()
   expect(await menu.inputValue()).toBe('first-election')
-  await page.close()
 })
 
 pageTest('user actions are recorded in the URL', async () => {
@@ -687,8 +671,6 @@ pageTest('user actions are recorded in the URL', async () => {
   await page.locator('.crashed').waitFor()
   expect(await clockTime(page)).toBeGreaterThan(leftAt + 20)
   expect(errors).toEqual([])
-  await shared.page.close()
-  await page.close()
 })
 
 pageTest('a violation shows in the invariant status', async () => {
@@ -704,7 +686,6 @@ pageTest('a violation shows in the invariant status', async () => {
   )
   expect(await page.locator('.alarm').textContent()).toContain('servers 0 and 2')
   expect(await slider.getAttribute('aria-valuetext')).toBe('599.9 ms')
-  await page.close()
 })
 
 pageTest('the playground works by keyboard alone', async () => {
@@ -731,7 +712,6 @@ pageTest('the playground works by keyboard alone', async () => {
   await announcements.filter({ hasText: 'Server 2 is disconnected, at' }).waitFor({
     state: 'attached',
   })
-  await page.close()
 })
 
 pageTest('the keyboard shortcuts match RaftScope’s', async () => {
@@ -758,7 +738,6 @@ pageTest('the keyboard shortcuts match RaftScope’s', async () => {
   await press('l')
   await page.locator('.words', { hasText: 'Server 0 will lead' }).waitFor()
   expect(errors).toEqual([])
-  await page.close()
 })
 
 pageTest('the playground fits one laptop screen or three phone screens', async () => {
@@ -790,8 +769,6 @@ pageTest('the playground fits one laptop screen or three phone screens', async (
     const box = await phonePage.getByLabel(field, { exact: true }).boundingBox()
     expect(box?.width, field).toBeGreaterThanOrEqual(40)
   }
-  await phonePage.close()
-  await page.close()
 })
 
 pageTest('a client request shows its outcome', async () => {
@@ -816,8 +793,6 @@ pageTest('a client request shows its outcome', async () => {
     .locator('.responses .request-text', { hasText: 'put x "1"' })
     .waitFor()
   expect(errors).toEqual([])
-  await shared.page.close()
-  await page.close()
 })
 
 pageTest('a bug runs beside the original until it violates an invariant', async () => {
@@ -856,8 +831,6 @@ pageTest('a bug runs beside the original until it violates an invariant', async 
   await shared.press('Exit')
   await shared.page.locator('figcaption').waitFor({ state: 'detached' })
   expect(errors).toEqual([])
-  await shared.page.close()
-  await page.close()
 })
 
 for (const [name, { part, violation }] of Object.entries(cases)) {
@@ -877,7 +850,6 @@ for (const [name, { part, violation }] of Object.entries(cases)) {
     await press('Exit')
     await outcomes.last().waitFor({ state: 'detached' })
     expect(errors).toEqual([])
-    await page.close()
   })
 }
 
@@ -953,7 +925,6 @@ for (const colorScheme of ['light', 'dark'] as const)
       await press('Run')
       await page.locator('figcaption').waitFor({ state: 'detached' })
       expect(errors).toEqual([])
-      await page.close()
     },
   )
 
@@ -980,7 +951,6 @@ pageTest('an edit is model checked, and its shortest counterexample plays', asyn
   await press('Exit')
   await expect.poll(() => page.workers(), { timeout: STEP_TIMEOUT_MS }).toEqual([])
   expect(errors).toEqual([])
-  await page.close()
 })
 
 pageTest('“No violation” gives way to a counterexample, or has a warning', async () => {
@@ -1002,7 +972,6 @@ pageTest('“No violation” gives way to a counterexample, or has a warning', a
   expect(await page.locator('.playground').innerText()).not.toMatch(
     /No violation|has no effect/,
   )
-  await page.close()
 })
 
 pageTest('a link’s code change does not run without consent', async () => {
@@ -1042,8 +1011,6 @@ pageTest('a link’s code change does not run without consent', async () => {
   await shared.page.evaluate(`location.hash = ${JSON.stringify(`${hash}AAAA`)}`)
   await shared.page.locator('.problem', { hasText: 'cannot be read' }).waitFor()
   expect(shared.errors).toEqual([])
-  await shared.page.close()
-  await page.close()
 })
 
 pageTest('Escape leaves the editor, and a syntax error shows its line', async () => {
@@ -1094,7 +1061,6 @@ pageTest('Escape leaves the editor, and a syntax error shows its line', async ()
   expect(await page.locator('.cm-content').textContent()).not.toContain('Mine.')
   await page.locator('figcaption').first().waitFor({ state: 'detached' })
   expect(errors).toEqual([])
-  await page.close()
 })
 
 pageTest('an infinite loop is stopped', async () => {
@@ -1109,7 +1075,6 @@ pageTest('an infinite loop is stopped', async () => {
   await page.locator('.alarm', { hasText: 'still running after 5 s' }).waitFor()
   await press('Exit')
   await page.locator('figcaption').waitFor({ state: 'detached' })
-  await page.close()
 })
 
 /** A page left clean by a passing test, which the next test can reuse. */
@@ -1154,10 +1119,7 @@ pageTest.each([
 
 /** Opens the puzzle page and collects its errors. */
 async function openPuzzles(hash: string, options: BrowserContextOptions = DESKTOP) {
-  const page = await browser.newPage(options)
-  const errors: string[] = []
-  page.on('pageerror', (error) => errors.push(String(error)))
-  page.setDefaultTimeout(STEP_TIMEOUT_MS)
+  const { page, errors } = await newPage(options)
   await page.goto(`${server.address}/puzzles.html${hash}`)
   await page.locator('.listing li').first().waitFor()
   const press = (name: string | RegExp) => {
@@ -1217,7 +1179,6 @@ onEachScreen('a puzzle can be solved', async (options) => {
   expect(await page.getByLabel('Puzzle', { exact: true }).inputValue()).not.toBe(first)
   expect(await page.locator('.setup').textContent()).toMatch(/1 of \d+ solved/)
   expect(errors).toEqual([])
-  await page.close()
 })
 
 pageTest(
@@ -1247,21 +1208,18 @@ pageTest(
     await page.locator('.listing .answer', { hasText: 'new NotDone(reason)' }).waitFor()
     expect(await page.locator('.variant-card').isVisible()).toBe(true)
     expect(errors).toEqual([])
-    await page.close()
   },
 )
 
 pageTest('an unavailable puzzle shows a notice and opens another', async () => {
   const { page } = await openPuzzles('#puzzle=999')
   expect(await page.locator('.problem').textContent()).toContain('no puzzle 999')
-  await page.close()
 })
 
 pageTest('an invalid link shows the reason', async () => {
   const { page } = await openPlayground('part=9')
   await page.locator('.problem').waitFor()
   expect(await page.locator('.problem').textContent()).toContain('got "9"')
-  await page.close()
 })
 
 pageTest('a run survives anchors and invalid links', async () => {
@@ -1285,7 +1243,6 @@ pageTest('a run survives anchors and invalid links', async () => {
     const isLink = hash.includes('=')
     expect(await page.locator('.problem').isVisible(), hash).toBe(isLink)
   }
-  await page.close()
 })
 
 onEachScreen('the playground is accessible', async (options) => {
@@ -1295,7 +1252,6 @@ onEachScreen('the playground is accessible', async (options) => {
   const overflowScript = 'document.documentElement.scrollWidth - window.innerWidth'
   expect(await page.evaluate<number>(overflowScript)).toBeLessThanOrEqual(0)
   expect(await seriousAccessibilityProblems(page, '.VPDoc')).toEqual([])
-  await page.close()
 })
 
 /** Directed links between five servers. */
@@ -1323,14 +1279,10 @@ pageTest('messages stay still with reduced motion', async () => {
   })`)
   expect(positionCount).toBeGreaterThan(0)
   expect(positionCount).toBeLessThanOrEqual(LINK_COUNT)
-  await page.close()
 })
 
 pageTest('search, puzzles and diffs work with site data blocked', async () => {
-  const page = await browser.newPage(DESKTOP)
-  page.setDefaultTimeout(STEP_TIMEOUT_MS)
-  const errors: string[] = []
-  page.on('pageerror', (error) => errors.push(String(error)))
+  const { page, errors } = await newPage()
   await blockStorage(page)
   await page.goto(`${server.address}/puzzles.html`)
   await page.locator('.listing .line').first().waitFor()
@@ -1340,5 +1292,4 @@ pageTest('search, puzzles and diffs work with site data blocked', async () => {
   await page.locator('#all-lines').check()
   expect(await page.locator('.fold:visible').count()).toBe(0)
   expect(errors).toEqual([])
-  await page.close()
 })
