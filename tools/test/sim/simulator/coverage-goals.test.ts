@@ -9,6 +9,7 @@ import { InvariantChecker } from '../../../src/sim/simulator/invariants/checker.
 import { PowerFailure } from '../../../src/sim/simulator/machine.ts'
 import type { Part } from '../../../src/sim/simulator/part.ts'
 import type { ServerView, SnapshotsView } from '../../../src/sim/simulator/view.ts'
+import { view as plainView } from './server-view.ts'
 
 const NO_ACTIVITY: SnapshotsView = {
   lastIndex: 0,
@@ -18,18 +19,7 @@ const NO_ACTIVITY: SnapshotsView = {
 }
 
 function view(fields: Partial<ServerView> = {}): ServerView {
-  return {
-    term: 1,
-    votedFor: null,
-    role: 'Follower',
-    commitIndex: 0,
-    lastApplied: 0,
-    firstIndex: 1,
-    lastIndex: 0,
-    entryAt: () => undefined,
-    snapshots: NO_ACTIVITY,
-    ...fields,
-  }
+  return plainView({ term: 1, snapshots: NO_ACTIVITY, ...fields })
 }
 
 /** The snapshot goals reached since the last call. */

@@ -4,30 +4,11 @@ import { InvariantChecker } from '../../../src/sim/simulator/invariants/checker.
 import { INVARIANTS } from '../../../src/sim/simulator/invariants/index.ts'
 import { InvariantViolation } from '../../../src/sim/simulator/invariants/invariant.ts'
 import { SERVICE_INVARIANTS } from '../../../src/sim/simulator/invariants/services.ts'
-import type { ServerView } from '../../../src/sim/simulator/view.ts'
-
-type Entry = { readonly term: number; readonly command: string }
+import { type Entry, type ViewFields, view } from './server-view.ts'
 
 const A: Entry = { term: 1, command: 'a' }
 const B: Entry = { term: 1, command: 'b' }
 const C: Entry = { term: 2, command: 'c' }
-
-type ViewFields = Partial<ServerView> & { readonly log?: readonly Entry[] }
-
-/** Builds a server view whose log starts at `firstIndex`. */
-function view({ log = [], firstIndex = 1, ...fields }: ViewFields): ServerView {
-  return {
-    term: 0,
-    votedFor: null,
-    role: 'Follower',
-    commitIndex: 0,
-    lastApplied: 0,
-    firstIndex,
-    lastIndex: firstIndex + log.length - 1,
-    entryAt: (index) => log[index - firstIndex],
-    ...fields,
-  }
-}
 
 /** Returns the name of the violated invariant, or null. */
 function violatedInvariant(action: () => void): string | null {
