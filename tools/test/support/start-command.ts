@@ -1,21 +1,35 @@
-import { execa } from 'execa'
+import { join } from 'node:path'
+import { execa, type Options } from 'execa'
 import { onTestFinished } from 'vitest'
 import { ROOT } from '../../src/base/cli/root.ts'
 
 export const SERVER_PARTS = ['part4', 'part5', 'part6', 'part7']
 
-/** The command line of one of the tools that run real servers. */
-export function toolCommand(name: string, ...args: readonly string[]): string[] {
-  return [process.execPath, '--import', 'tsx', `tools/src/live/${name}/cli.ts`, ...args]
+type Command = readonly [file: string, ...args: string[]]
+
+const TSX = [process.execPath, '--import', 'tsx'] as const
+
+/** The command line of a TypeScript program. @param file relative to the repository. */
+export function programCommand(file: string, ...args: readonly string[]): Command {
+  return [...TSX, join(ROOT, file), ...args]
 }
 
-/** Runs a command in the repository until it exits. */
-export async function run(
-  [file = '', ...args]: readonly string[],
-  env: Record<string, string> = {},
+/** The command line of a tool. @param folder its folder in tools/src. */
+export function toolCommand(folder: string, ...args: readonly string[]): Command {
+  return programCommand(`tools/src/${folder}/cli.ts`, ...args)
+}
+
+/** The command line of a script, which may import TypeScript. */
+export function scriptCommand(source: string, ...args: readonly string[]): Command {
+  return [...TSX, '--input-type=module', '-e', source, ...args]
+}
+
+/** Runs a command in the repository, until it exits or the test ends. It may fail. */
+export function run(
+  [file, ...args]: Command,
+  options: Pick<Options, 'cwd' | 'env' | 'reject' | 'stripFinalNewline'> = {},
 ) {
-  const child = execa(file, args, { cwd: ROOT, env, reject: false })
+  const child = execa(file, args, { cwd: ROOT, reject: false, ...options })
   onTestFinished(() => void child.kill())
-  const { exitCode, stdout, stderr } = await child
-  return { exitCode, stdout, stderr }
+  return child
 }

@@ -1,11 +1,12 @@
-/** Temporary folders. Their names have a space, which our code must cope with. */
+/** Temporary folders. Most have a space in their name, which our code must cope with. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
+import { dirname, join, relative } from 'node:path'
 import { afterAll, onTestFinished } from 'vitest'
+import { ROOT } from '../../src/base/cli/root.ts'
 
 /** Contents by relative path. */
-type Files = Readonly<Record<string, string | Buffer>>
+export type Files = Readonly<Record<string, string | Buffer>>
 
 /** A folder with these files, which lasts until the current test ends. */
 export function tempFolder(files: Files = {}): string {
@@ -17,6 +18,17 @@ export function tempFolder(files: Files = {}): string {
 /** A folder that lasts until all the tests in the current file or suite have ended. */
 export function sharedTempFolder(): string {
   return createFolder(afterAll)
+}
+
+/** A folder in `exercises`, since the commands accept only exercises in the checkout. */
+export function tempExercisesFolder(prefix = 'test-'): string {
+  mkdirSync(join(ROOT, 'exercises'), { recursive: true })
+  const folder = mkdtempSync(join(ROOT, 'exercises', prefix))
+  onTestFinished(() => {
+    for (const path of [folder, join(ROOT, 'timelines', relative(ROOT, folder))])
+      rmSync(path, { recursive: true, force: true })
+  })
+  return folder
 }
 
 /** Creates any missing folders too. */

@@ -8,6 +8,7 @@ import { execa } from 'execa'
 import { expect, test, vi } from 'vitest'
 import { ROOT } from '../../../src/base/cli/root.ts'
 import { freePorts } from '../../../src/live/processes/ports.ts'
+import { run, scriptCommand } from '../../support/start-command.ts'
 import { tempFolder } from '../../support/temp-folder.ts'
 
 const CLEANUP_MODULE = join(ROOT, 'tools/src/base/cli/cleanup.ts')
@@ -21,17 +22,12 @@ const PROGRAM = `
   if (process.argv[1] !== 'end') setInterval(() => {}, 1000)
 `
 
-function run(...args: string[]) {
-  const nodeArgs = ['--import', 'tsx', '--input-type=module', '-e', PROGRAM, ...args]
-  return execa(process.execPath, nodeArgs, { cwd: ROOT, reject: false })
-}
-
 test.each([
   ['SIGINT', 130],
   ['SIGTERM', 143],
   ['SIGHUP', 129],
 ] as const)('%s runs the cleanup hooks', async (signal, expected) => {
-  const child = run()
+  const child = run(scriptCommand(PROGRAM))
   const [bytes] = await once(child.stderr, 'data')
   const folder = String(bytes).trim()
   expect(existsSync(folder)).toBe(true)
@@ -41,7 +37,7 @@ test.each([
 })
 
 test('a normal exit runs the cleanup hooks', async () => {
-  const { exitCode, stdout, stderr: folder } = await run('end')
+  const { exitCode, stdout, stderr: folder } = await run(scriptCommand(PROGRAM, 'end'))
   expect(exitCode).toBe(0)
   expect(stdout).toBe('done')
   expect(folder).toContain('raft-ending-')
@@ -64,7 +60,7 @@ test.each(['part4', 'part5', 'part6', 'part7'])(
     const identity = ['--id', '0', '--cluster', `0=127.0.0.1:${raftPort}/${httpPort}`]
     const serve = ['serve', ...identity, '--data', folder]
     const nodeArgs = ['tools/bin/start.js', `${part}/src/operation/main.ts`, ...serve]
-    const child = execa(process.execPath, nodeArgs, { cwd: ROOT, reject: false })
+    const child = run([process.execPath, ...nodeArgs])
     await vi.waitFor(() => fetch(`http://127.0.0.1:${httpPort}/status`), 120_000)
     child.stderr.destroy()
     child.kill('SIGTERM')

@@ -1,7 +1,6 @@
-// @module-tag slow
-import { execa } from 'execa'
 import { expect, test } from 'vitest'
 import { ROOT } from '../../../src/base/cli/root.ts'
+import { run, scriptCommand } from '../../support/start-command.ts'
 
 test('only a denied path in the clone gets advice about sudo', async () => {
   const script = `const { runMain } = await import('./tools/src/base/cli/exit.ts')
@@ -9,8 +8,7 @@ test('only a denied path in the clone gets advice about sudo', async () => {
       const error = Object.assign(new Error(path), { code: 'EACCES', syscall: 'mkdir', path })
       await runMain(() => Promise.reject(error))
     }`
-  const args = ['--import', 'tsx', '--input-type=module', '-e', script]
-  const { stderr } = await execa(process.execPath, args, { cwd: ROOT })
+  const { stderr } = await run(scriptCommand(script), { reject: true })
   expect(stderr.split('\n')).toEqual([
     'error: timelines/part1',
     expect.stringContaining('sudo'),

@@ -7,11 +7,11 @@
 
 import { type SpawnOptions, spawn } from 'node:child_process'
 import { closeSync, openSync } from 'node:fs'
-import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { ROOT } from '../../../src/base/cli/root.ts'
 import { runHere } from '../../support/run-here.ts'
 import { exhaustiveUnless } from '../../support/sizes.ts'
+import { programCommand } from '../../support/start-command.ts'
 
 /** Each command line, and its exit code for a usage error (2 by default). */
 const COMMANDS: readonly [words: string, exitCode?: number][] = [
@@ -76,8 +76,8 @@ function run(
     env: { ...process.env, CI: '1', NO_COLOR: '1', FORCE_COLOR: undefined },
     stdio: ['ignore', file ?? 'pipe', 'pipe'],
   }
-  const nodeArgs = ['--import', 'tsx', join(ROOT, program), ...subcommand, ...args]
-  const child = spawn(process.execPath, nodeArgs, options)
+  const [node, ...nodeArgs] = programCommand(program, ...subcommand, ...args)
+  const child = spawn(node, nodeArgs, options)
   if (file !== null) closeSync(file)
   const output = { stdout: '', stderr: '' }
   for (const name of ['stdout', 'stderr'] as const) {

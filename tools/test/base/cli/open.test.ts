@@ -2,6 +2,7 @@ import childProcess from 'node:child_process'
 import { pathToFileURL } from 'node:url'
 import { afterEach, expect, test, vi } from 'vitest'
 import { hasDisplay, openInBrowser } from '../../../src/base/cli/open.ts'
+import { captureOutput } from '../../support/capture-output.ts'
 
 const PAGE = '/raft (1)/é #2 100%/timeline.html'
 const { spawn } = childProcess
@@ -13,9 +14,9 @@ async function openWith(launcher: string, address: string) {
   const spawnSpy = vi
     .spyOn(childProcess, 'spawn')
     .mockImplementation(() => spawn(launcher, ['--version'], { stdio: 'ignore' }))
-  const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
+  const stderr = captureOutput('stderr')
   await openInBrowser(address)
-  return { args: spawnSpy.mock.lastCall?.[1], stderr: write.mock.calls.join('') }
+  return { args: spawnSpy.mock.lastCall?.[1], stderr: stderr() }
 }
 
 test('a file URL is opened as a path, which WSL can translate', async () => {

@@ -1,5 +1,3 @@
-// @module-tag slow
-import { execFileSync } from 'node:child_process'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
@@ -8,17 +6,12 @@ import {
   restoreCommand,
   undoCommand,
 } from '../../../src/base/parts/edited.ts'
-import { GIT_OPTIONS } from '../../support/git.ts'
+import { gitIn } from '../../support/git.ts'
 import { tempFolder } from '../../support/temp-folder.ts'
 
 function newRepository() {
   const cwd = tempFolder()
-  const git = (args: string) =>
-    execFileSync('git', [...GIT_OPTIONS, ...args.split(' ')], {
-      cwd,
-      encoding: 'utf8',
-      stdio: 'pipe',
-    }).trim()
+  const git = gitIn(cwd)
   git('init -q')
   mkdirSync(join(cwd, 'part1/src'), { recursive: true })
   return { cwd, git }

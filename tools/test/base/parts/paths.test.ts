@@ -1,22 +1,21 @@
 /** The tools work wherever the checkout is, and after it has moved. */
 import * as fs from 'node:fs'
-import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { afterEach, beforeEach, describe, expect, test } from 'vitest'
+import { beforeEach, describe, expect, test } from 'vitest'
 import { assertPathSupported } from '../../../src/base/cli/checkout-path.ts'
 import { ROOT } from '../../../src/base/cli/root.ts'
 import { writableFolder } from '../../../src/base/cli/writable.ts'
 import { isPartSource, resolvePart } from '../../../src/base/parts/find.ts'
 import { linkPackages } from '../../../src/base/parts/packages.ts'
+import { tempFolder } from '../../support/temp-folder.ts'
 
 let tempDir: string
 let root: string
 beforeEach(() => {
-  tempDir = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), 'raft-paths-')))
+  tempDir = tempFolder()
   root = join(tempDir, 'clone')
   fs.mkdirSync(join(root, 'part1/node_modules'), { recursive: true })
 })
-afterEach(() => fs.rmSync(tempDir, { recursive: true }))
 
 describe.each(['exercises/part1', 'puzzles/3/part1'])('node_modules in %s', (name) => {
   test.each<[string, (link: string) => void]>([

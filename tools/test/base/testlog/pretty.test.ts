@@ -1,9 +1,10 @@
 import { stripVTControlCharacters } from 'node:util'
-import { expect, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import { supportsColor } from '../../../src/base/cli/print.ts'
 import type { TestLogLine } from '../../../src/base/testlog/event.ts'
 import { prettyLine } from '../../../src/base/testlog/pretty.ts'
 import { LogPrinter } from '../../../src/course/dotest/log-printer.ts'
+import { captureOutput } from '../../support/capture-output.ts'
 
 const LINE: TestLogLine = {
   time: 1193.278,
@@ -48,16 +49,9 @@ test.each([
   '{"time":1,"msg":"m","rpc":{"method":"a","args":null}}',
   '{"time":1,"msg":"m","rpc":7}',
 ])('an invalid line is printed verbatim: %s', (text) => {
-  const stdoutSpy = vi.spyOn(process.stdout, 'write').mockReturnValue(true)
-  try {
-    for (const mode of ['verbose', 'brief'] as const) new LogPrinter(mode).add(text)
-    expect(stdoutSpy.mock.calls.map(([chunk]) => chunk)).toEqual([
-      `${text}\n`,
-      `${text}\n`,
-    ])
-  } finally {
-    stdoutSpy.mockRestore()
-  }
+  const output = captureOutput()
+  for (const mode of ['verbose', 'brief'] as const) new LogPrinter(mode).add(text)
+  expect(output()).toBe(`${text}\n${text}\n`)
 })
 
 test('times are relative to the start of the test', () => {
@@ -133,13 +127,11 @@ test('a configuration entry shows the new members', () => {
 })
 
 test('a reply names its request', () => {
-  const write = vi.spyOn(process.stdout, 'write').mockReturnValue(true)
+  const output = captureOutput()
   const request = sendFields({ prevLogIndex: 3, prevLogTerm: 1, entries: [{}, {}] })
   const rpc = { ...request.rpc, kind: 'reply', from: 2, to: 1, args: { success: true } }
   const printer = new LogPrinter('verbose')
   printer.add(JSON.stringify({ ...LINE, ...request }))
   printer.add(JSON.stringify({ ...LINE, event: 'receive', rpc }))
-  const output = write.mock.calls.map(([text]) => text).join('')
-  write.mockRestore()
-  expect(output).toContain('success=true (for entries 4–5 after 3@t1)')
+  expect(output()).toContain('success=true (for entries 4–5 after 3@t1)')
 })

@@ -1,7 +1,6 @@
 // @module-tag slow
 /** End-to-end tests of parts-diff, from the command line to the page in a browser. */
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { execa } from 'execa'
@@ -21,11 +20,12 @@ import { launchBrowser } from '../../../src/repo/browser/launch.ts'
 import { seriousAccessibilityProblems } from '../../support/accessibility.ts'
 import { pageTest } from '../../support/page-test.ts'
 import { runHere } from '../../support/run-here.ts'
+import { sharedTempFolder } from '../../support/temp-folder.ts'
 import { boxesOf, expectAllChanges } from './read-page.ts'
 
 const CLI_PATH = fileURLToPath(new URL('../../../bin/parts-diff.js', import.meta.url))
 
-const folder = mkdtempSync(join(tmpdir(), 'parts-diff '))
+const folder = sharedTempFolder()
 let browser: Browser
 
 beforeAll(async () => {
@@ -37,7 +37,6 @@ beforeAll(async () => {
 afterAll(async () => {
   vi.unstubAllEnvs()
   await browser?.close()
-  rmSync(folder, { recursive: true })
 })
 
 /** Runs the command in this process. @param out the page's file name. */

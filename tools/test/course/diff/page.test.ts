@@ -1,6 +1,6 @@
 // @module-tag slow
 /** How parts-diff compares two parts and renders the result. */
-import { cpSync, mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdtempSync, symlinkSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { beforeAll, expect, test } from 'vitest'
 import {
@@ -16,7 +16,7 @@ import { extractChangesSection, readChangeNote } from '../../../src/course/diff/
 import { renderDiffPage, summarizeComparison } from '../../../src/course/diff/page.ts'
 import { markWords } from '../../../src/course/diff/words.ts'
 import { makePipe } from '../../support/pipe.ts'
-import { sharedTempFolder } from '../../support/temp-folder.ts'
+import { sharedTempFolder, writeFiles } from '../../support/temp-folder.ts'
 import { rowsIn, textOf } from './read-page.ts'
 
 const root = sharedTempFolder()
@@ -24,11 +24,7 @@ const root = sharedTempFolder()
 const link = (target: string) => linkTo(`/repo/${target}`)
 const render = (from: string, to: string) =>
   renderDiffPage(root, compareParts(root, from, to))
-
-function writeFile(path: string, text: string): void {
-  mkdirSync(join(root, path, '..'), { recursive: true })
-  writeFileSync(join(root, path), text)
-}
+const writeFile = (path: string, text: string) => writeFiles(root, { [path]: text })
 
 beforeAll(() => {
   writeFile('part1/src/raft.ts', 'class A {\n  start() {\n    requestVote(1)\n  }\n}\n')

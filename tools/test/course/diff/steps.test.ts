@@ -1,13 +1,13 @@
 /** How a diff is grouped by idea, and how an outline is checked. */
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { rmSync } from 'node:fs'
+import { join } from 'node:path'
 import fc from 'fast-check'
 import { beforeEach, expect, test } from 'vitest'
 import { checkOutline } from '../../../src/course/diff/check-outline.ts'
 import { compareParts, filterComparison } from '../../../src/course/diff/compare.ts'
 import { renderDiffPage } from '../../../src/course/diff/page.ts'
 import { seeded } from '../../../src/sim/harness/index.ts'
-import { sharedTempFolder } from '../../support/temp-folder.ts'
+import { sharedTempFolder, writeFiles } from '../../support/temp-folder.ts'
 import { boxesOf, expectAllChanges, rowsIn, textOf } from './read-page.ts'
 
 const root = sharedTempFolder()
@@ -35,10 +35,7 @@ const NOTE = `## What this part adds
 [Recovery](../docs/part3.md#crash-recovery) and [more](../docs/part3.md#three).
 `
 
-function write(path: string, text: string) {
-  mkdirSync(dirname(join(root, path)), { recursive: true })
-  writeFileSync(join(root, path), text)
-}
+const write = (path: string, text: string) => writeFiles(root, { [path]: text })
 
 beforeEach(() => {
   for (const part of ['part1', 'part2', 'part3', 'exercises/part3']) {

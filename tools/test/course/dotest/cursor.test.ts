@@ -1,6 +1,6 @@
 /** What `dotest FILE:LINE` selects, and what it repeats. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { dirname, join, relative } from 'node:path'
+import { writeFileSync } from 'node:fs'
+import { join, relative } from 'node:path'
 import fc from 'fast-check'
 import { beforeEach, describe, expect, test, vi } from 'vitest'
 import { ROOT } from '../../../src/base/cli/root.ts'
@@ -10,6 +10,8 @@ import { testsAtLine } from '../../../src/course/dotest/editor/tests-at-line.ts'
 import { type Cursor, parseDotestOptions } from '../../../src/course/dotest/options.ts'
 import { rememberFailure } from '../../../src/course/grade/remember.ts'
 import { seeded } from '../../../src/sim/harness/seeded.ts'
+import { captureOutput } from '../../support/capture-output.ts'
+import { tempExercisesFolder, writeFiles } from '../../support/temp-folder.ts'
 
 /** A line of code, the tests that it selects, and those that Vitest locates there. */
 type Row = [code: string, selects: string, defines?: string]
@@ -80,36 +82,19 @@ describe('in an exercise', () => {
   const [SOURCE, ONE, LOOP] = ['src/raft.ts:1', 'test/a.test.ts:3', 'test/a.test.ts:9']
   const COPY = '.graded/failure/part1'
   const failure = { test: 'a5', seed: 4, command: 'the command' }
-  let [exercise, printed] = ['', '']
+  let exercise: string
+  let printed: () => string
 
   beforeEach(() => {
-    mkdirSync(join(ROOT, 'exercises'), { recursive: true })
-    const parent = relative(ROOT, mkdtempSync(join(ROOT, 'exercises/test-')))
-    exercise = `${parent}/part1`
-    for (const file of ['src/raft.ts', 'test/lab.ts', 'test/a.test.ts']) {
-      for (const path of [
-        join(ROOT, exercise, file),
-        join(ROOT, exercise, COPY, file),
-      ]) {
-        mkdirSync(dirname(path), { recursive: true })
-        writeFileSync(path, text)
-      }
-    }
+    exercise = `${relative(ROOT, tempExercisesFolder())}/part1`
+    const files = { 'src/raft.ts': text, 'test/lab.ts': text, 'test/a.test.ts': text }
+    for (const copy of ['.', COPY]) writeFiles(join(ROOT, exercise, copy), files)
     vi.stubEnv('RAFT_SEED', '')
-    const stdout = vi.spyOn(process.stdout, 'write').mockImplementation((chunk) => {
-      printed += chunk
-      return true
-    })
-    return () => {
-      stdout.mockRestore()
-      vi.unstubAllEnvs()
-      for (const folder of [ROOT, join(ROOT, 'timelines')])
-        rmSync(join(folder, parent), { recursive: true, force: true })
-    }
+    return () => vi.unstubAllEnvs()
   })
 
   async function at(place: string, ...flags: string[]): Promise<string> {
-    printed = ''
+    printed = captureOutput()
     const argv = ['node', 'dotest', `${exercise}/${place}`, ...flags]
     const options = parseDotestOptions(argv, ['part1'])
     const { names, seed } = await resolveCursor(options, options.cursor as Cursor, {
@@ -132,10 +117,10 @@ describe('in an exercise', () => {
   test('a failed grade is repeated from a source file, and from its test', async () => {
     expect(await at(LOOP)).toBe('a3,a5 seed 1')
     expect(await at(LOOP, '--inspect-brk')).toBe('a3 seed 1')
-    expect(printed).toContain('one of the 2 tests')
+    expect(printed()).toContain('one of the 2 tests')
     await rememberFailure(exercise, failure)
     expect(await at(SOURCE)).toBe('a5 seed 4')
-    expect(printed).toContain('“a5”, with seed 4')
+    expect(printed()).toContain('“a5”, with seed 4')
     expect(await at(SOURCE, '--seed', '9')).toBe('a5 seed 9')
     expect(await at(LOOP, '--inspect-brk')).toBe('a5 seed 4')
     expect(await at(ONE)).toBe('one seed 1')

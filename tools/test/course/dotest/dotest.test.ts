@@ -6,19 +6,18 @@
 import {
   cpSync,
   mkdirSync,
-  mkdtempSync,
   readFileSync,
   rmSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { execa } from 'execa'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import type { JsonTestResults } from 'vitest/node'
 import { ROOT } from '../../../src/base/cli/root.ts'
 import { WarmProcess } from '../../repo/docs/scratch.ts'
+import { sharedTempFolder, writeFiles } from '../../support/temp-folder.ts'
 
 const COPIED_FILES = ['dotest.sh', 'package.json', 'pnpm-lock.yaml', 'vitest.config.ts']
 const COPIED_FOLDERS = ['scripts', 'tools', 'part1']
@@ -26,7 +25,7 @@ const COPIED_FOLDERS = ['scripts', 'tools', 'part1']
 /** Enough to start processes on a busy machine. */
 const TIMEOUT_MS = 300_000
 
-const sandbox = mkdtempSync(join(tmpdir(), 'dotest '))
+const sandbox = sharedTempFolder()
 const repoCopy = join(sandbox, 'a copy')
 const otherFolder = join(sandbox, 'another folder')
 
@@ -39,16 +38,12 @@ beforeAll(() => {
   symlinkSync(join(ROOT, 'node_modules'), join(repoCopy, 'node_modules'))
   const fixtures = join(ROOT, 'tools/test/course/dotest/fixtures')
   cpSync(join(fixtures, 'failing.txt'), join(repoCopy, 'part1/test/fixture.test.ts'))
-  mkdirSync(join(repoCopy, 'part8/test'), { recursive: true })
-  writeFileSync(join(repoCopy, 'part8/test/lab.ts'), '')
+  writeFiles(repoCopy, { 'part8/test/lab.ts': '' })
   cpSync(join(fixtures, 'broken.txt'), join(repoCopy, 'part8/test/broken.test.ts'))
 })
 
 let warmProcess: WarmProcess | null = null
-afterAll(async () => {
-  await warmProcess?.end()
-  rmSync(sandbox, { recursive: true, force: true })
-})
+afterAll(() => warmProcess?.end())
 
 interface Outcome {
   readonly exitCode: number
@@ -374,15 +369,12 @@ describe('dotest.sh', { timeout: TIMEOUT_MS }, () => {
   })
 
   test('goes on to the slow tests unless --quick is given', async () => {
-    const folder = join(repoCopy, 'part2/test')
-    mkdirSync(folder, { recursive: true })
-    writeFileSync(join(folder, 'lab.ts'), '')
-    writeFileSync(
-      join(folder, 'own.test.ts'),
-      `import { expect, test } from 'vitest'
+    writeFiles(join(repoCopy, 'part2/test'), {
+      'lab.ts': '',
+      'own.test.ts': `import { expect, test } from 'vitest'
       test('long', { tags: 'slow' }, () => expect(1).toBe(2))
       test('short', () => {})`,
-    )
+    })
     const all = await dotest(['part2'])
     expect(all.output).toMatch(/^PASS {2}short.*part2: 1 passed.*FAIL {2}long/s)
     expect(all.exitCode).toBe(1)
@@ -416,14 +408,12 @@ describe('dotest.sh', { timeout: TIMEOUT_MS }, () => {
 
   test('FILE:LINE runs one of two tests with the same name, under an editor’s debugger', async () => {
     const file = join(repoCopy, 'part3/test/twins.test.ts')
-    mkdirSync(join(file, '..'), { recursive: true })
-    writeFileSync(join(file, '../lab.ts'), '')
-    writeFileSync(
-      file,
-      `import { expect, test } from 'vitest'
+    writeFiles(dirname(file), {
+      'lab.ts': '',
+      'twins.test.ts': `import { expect, test } from 'vitest'
       test('twin', () => expect(1).toBe(2))
       test('twin', () => {})`,
-    )
+    })
     const run = await dotest([`${file}:3`, '--inspect-brk=0'], {
       NODE_OPTIONS: '--inspect=127.0.0.1:0',
     })
@@ -453,10 +443,8 @@ describe('dotest.sh', { timeout: TIMEOUT_MS }, () => {
   })
 
   test('caches the test list, and refreshes it when it is stale', async () => {
-    const write = (path: string, text: string) => {
-      mkdirSync(join(repoCopy, 'part9', path, '..'), { recursive: true })
-      writeFileSync(join(repoCopy, 'part9', path), text)
-    }
+    const write = (path: string, text: string) =>
+      writeFiles(join(repoCopy, 'part9'), { [path]: text })
     write('test/lab.ts', '')
     const body = "test.each(names)('the test %s', () => {})"
     const imports =

@@ -9,12 +9,8 @@ let partDir = ''
 const pathTo = (name: string) => join(partDir, name)
 
 beforeEach(() => {
-  partDir = tempFolder()
-  for (const folder of ['src/deep', 'test'])
-    mkdirSync(pathTo(folder), { recursive: true })
-  for (const file of ['src/raft.ts', 'raft.proto', 'test/a.test.ts']) {
-    writeFileSync(pathTo(file), '1')
-  }
+  partDir = tempFolder({ 'src/raft.ts': '1', 'raft.proto': '1', 'test/a.test.ts': '1' })
+  mkdirSync(pathTo('src/deep'))
 })
 
 test('detects in-place writes and saves by rename', async () => {

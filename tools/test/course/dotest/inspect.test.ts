@@ -3,7 +3,7 @@
 /** dotest.sh --inspect-brk, driven through the inspector protocol as a debugger would. */
 
 import { once } from 'node:events'
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { SourceMap } from 'node:module'
 import { type AddressInfo, createServer } from 'node:net'
 import { join, relative } from 'node:path'
@@ -15,6 +15,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { ROOT } from '../../../src/base/cli/root.ts'
 import { makeExercise } from '../../../src/course/exercise/make.ts'
 import { quote } from '../../support/quote.ts'
+import { tempExercisesFolder } from '../../support/temp-folder.ts'
 
 interface Message {
   id?: number
@@ -153,16 +154,7 @@ test('an impatient test', { timeout: 1 }, () => {
 `
 
 function newExercise(): string {
-  mkdirSync(join(ROOT, 'exercises'), { recursive: true })
-  const parentDir = mkdtempSync(join(ROOT, 'exercises/debug test '))
-  onTestFinished(() => {
-    rmSync(parentDir, { recursive: true })
-    rmSync(join(ROOT, 'timelines', relative(ROOT, parentDir)), {
-      recursive: true,
-      force: true,
-    })
-  })
-  const folder = join(parentDir, 'part1')
+  const folder = join(tempExercisesFolder('debug test '), 'part1')
   makeExercise({ root: ROOT, part: 'part1', folder, stage: 2, force: false })
   return relative(ROOT, folder)
 }

@@ -1,23 +1,20 @@
 // @module-tag slow
 import fc from 'fast-check'
-import { expect, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import { describeCommand } from '../../../src/base/testlog/command.ts'
 import { KNOWN_EVENTS } from '../../../src/base/testlog/event.ts'
 import { LogPrinter, type PrintMode } from '../../../src/course/dotest/log-printer.ts'
 import { seeded } from '../../../src/sim/harness/index.ts'
 import { eventfulLog } from '../../inspect/logs/real-logs.ts'
 import { logOf } from '../../inspect/timeline/logs.ts'
+import { captureOutput } from '../../support/capture-output.ts'
 
 function print(log: string, mode: PrintMode = 'brief'): string[] {
-  const spy = vi.spyOn(process.stdout, 'write').mockReturnValue(true)
-  try {
-    const printer = new LogPrinter(mode)
-    for (const line of log.trimEnd().split('\n')) printer.add(line)
-    printer.finish()
-    return spy.mock.calls.join('').trimEnd().split('\n')
-  } finally {
-    spy.mockRestore()
-  }
+  const output = captureOutput()
+  const printer = new LogPrinter(mode)
+  for (const line of log.trimEnd().split('\n')) printer.add(line)
+  printer.finish()
+  return output().trimEnd().split('\n')
 }
 
 const count = (lines: string[], pattern: RegExp) =>

@@ -5,6 +5,7 @@ import { hasDisplay } from '../../../src/base/cli/open.ts'
 import { ROOT } from '../../../src/base/cli/root.ts'
 import { parseDotestOptions } from '../../../src/course/dotest/options.ts'
 import { selectTests } from '../../../src/course/dotest/select.ts'
+import { captureOutput } from '../../support/capture-output.ts'
 
 test.each([
   [['part1', 'a', '--seed', 'seven'], 'It must be a whole number from 0 to 4294967295'],
@@ -27,16 +28,11 @@ test.each([
   [['part1/src/raft.ts:3', 'a'], 'leave out the pattern'],
   [[], "missing required argument 'part'"],
 ])('%j gives a one-line error', (args, message) => {
-  const stderrSpy = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
-  try {
-    const argv = ['node', 'dotest', ...args]
-    expect(() => parseDotestOptions(argv, ['part1', 'part2'])).toThrow(message)
-    const output = stderrSpy.mock.calls.map(([text]) => text).join('')
-    expect(output).toMatch(/^error: .*\n$/)
-    expect(output).toContain(message)
-  } finally {
-    stderrSpy.mockRestore()
-  }
+  const output = captureOutput('stderr')
+  const argv = ['node', 'dotest', ...args]
+  expect(() => parseDotestOptions(argv, ['part1', 'part2'])).toThrow(message)
+  expect(output()).toMatch(/^error: .*\n$/)
+  expect(output()).toContain(message)
 })
 
 test('options take precedence over the environment', () => {
@@ -101,11 +97,8 @@ test('a browser opens only if there is a display, and never in CI', () => {
 
 test('inside a part, the part is optional', () => {
   const cwd = vi.spyOn(process, 'cwd').mockReturnValue(join(ROOT, 'part2/src'))
-  const stderr = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
-  onTestFinished(() => {
-    cwd.mockRestore()
-    stderr.mockRestore()
-  })
+  onTestFinished(() => cwd.mockRestore())
+  captureOutput('stderr')
   const parse = (...args: string[]) =>
     parseDotestOptions(['node', 'dotest', ...args], ['part1', 'part2'])
   expect(parse('-v', 'comes', 'back')).toMatchObject({

@@ -1,15 +1,14 @@
-import { expect, onTestFinished, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import { printTestErrors } from '../../../src/course/dotest/print.ts'
+import { captureOutput } from '../../support/capture-output.ts'
 
 function printed(messages: readonly string[]): string[] {
-  const write = vi.spyOn(process.stdout, 'write').mockReturnValue(true)
-  onTestFinished(() => write.mockRestore())
+  const output = captureOutput()
   printTestErrors(
     '/',
     messages.map((message) => ({ name: 'Error', message })),
   )
-  const text = write.mock.calls.map(([chunk]) => chunk).join('')
-  return text.trimEnd().split('\n')
+  return output().trimEnd().split('\n')
 }
 
 test('identical errors are printed once, with a count', () => {

@@ -1,7 +1,7 @@
 // @module-tag slow
 /** Carries whole solutions over to the next part. EXERCISE_ALL=1 tries every variation. */
 
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { readText } from '../../../src/base/cli/read-text.ts'
@@ -11,15 +11,15 @@ import { giveMethod, giveMethods } from '../../../src/course/exercise/give.ts'
 import { makeExercise } from '../../../src/course/exercise/make.ts'
 import { pendingUpdates } from '../../../src/course/exercise/pending-updates.ts'
 import { pendingPlumbing } from '../../../src/course/exercise/plumbing.ts'
-import { grade } from '../../../src/course/grade/grade.ts'
 import { runTypeChecker } from '../../../src/sim/diagnose/type-errors.ts'
 import { quote } from '../../support/quote.ts'
+import { writeFiles } from '../../support/temp-folder.ts'
+import { gradeFolder } from '../grade/grade-folder.ts'
 import { copySolution, newFolderPath, replaceInFile, SLOW } from './copy.ts'
 import { readVariation, variationNames } from './variations.ts'
 
 function carryOver(from: string, part: string) {
-  mkdirSync(join(from, 'test'))
-  writeFileSync(join(from, 'test/lab.ts'), '')
+  writeFiles(from, { 'test/lab.ts': '' })
   const folder = newFolderPath(part)
   const exercise = makeExercise({
     root: ROOT,
@@ -98,9 +98,7 @@ export function ballot(term: number, candidateId: number): RequestVoteArgs {
 
 test('added files carry over however they are imported, or are named', SLOW, () => {
   const from = copySolution('part3')
-  mkdirSync(join(from, 'src/lib'))
-  mkdirSync(join(from, 'src/kv'))
-  for (const [file, text] of Object.entries({
+  writeFiles(from, {
     'src/lib/index.ts': "export * from './one.js'\nexport * from '../client'",
     'src/lib/one.ts': "export { one } from './service.ts'",
     // Part 4 has files with these three names.
@@ -109,8 +107,7 @@ test('added files carry over however they are imported, or are named', SLOW, () 
     'src/kv/index.ts': 'export const three = 3',
     'src/unused.ts': '',
     'notes.md': '',
-  }))
-    writeFileSync(join(from, file), text)
+  })
   const imports = 'import { one, two } from "./lib"\nimport { three } from "./kv"'
   replaceInFile(from, 'src/raft.ts', 'import type', `${imports}\n$&`)
   const increment = quote('part3', 'this.currentTerm += 1')
@@ -152,14 +149,7 @@ test('the grader asks for an update first, and --give can make it', SLOW, async 
     'this.currentTerm++',
   )
   const { folder } = carryOver(from, 'part2')
-  const { percent, failure } = await grade({
-    root: ROOT,
-    name: 'exercises/part2',
-    folder,
-    outDir: join(folder, 'out'),
-    seeds: 1,
-    scenarioSeeds: 1,
-  })
+  const { percent, failure } = await gradeFolder(folder, { seeds: 1 })
   expect(percent).toBe(0)
   expect(failure?.why).toMatch(
     /^startElection .*TODO.*exercises\/part2\/src\/raft\.ts:\d+/,

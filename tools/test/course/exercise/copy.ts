@@ -1,17 +1,11 @@
-import {
-  cpSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs'
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join, relative } from 'node:path'
-import { afterAll, onTestFinished } from 'vitest'
+import { join } from 'node:path'
+import { afterAll } from 'vitest'
 import { ROOT } from '../../../src/base/cli/root.ts'
 import { linkPackages } from '../../../src/base/parts/packages.ts'
 import { makeExercise } from '../../../src/course/exercise/make.ts'
+import { tempExercisesFolder } from '../../support/temp-folder.ts'
 
 /** Grading runs a part's tests, which can be slow on a busy machine. */
 export const SLOW = { timeout: 600_000 }
@@ -37,6 +31,16 @@ export function copySolution(part: string): string {
   return folder
 }
 
+/** A copy of a part, with edits to its `raft.ts`. */
+export function solutionWith(
+  part: string,
+  ...edits: [from: string, to: string][]
+): string {
+  const folder = copySolution(part)
+  for (const [from, to] of edits) replaceInFile(folder, 'src/raft.ts', from, to)
+  return folder
+}
+
 export function replaceInFile(
   folder: string,
   file: string,
@@ -49,16 +53,9 @@ export function replaceInFile(
   writeFileSync(path, text.replace(from, to))
 }
 
-/** The commands accept only exercises in the checkout. @param stage the first stub's. */
+/** An exercise in the checkout. @param stage the first stub's. */
 export function createExercise(part: string, stage?: number): string {
-  mkdirSync(join(ROOT, 'exercises'), { recursive: true })
-  const parentDir = mkdtempSync(join(ROOT, 'exercises/test-'))
-  onTestFinished(() => {
-    for (const path of [parentDir, join(ROOT, 'timelines', relative(ROOT, parentDir))]) {
-      rmSync(path, { recursive: true, force: true })
-    }
-  })
-  const folder = join(parentDir, part)
+  const folder = join(tempExercisesFolder(), part)
   makeExercise({ root: ROOT, part, folder, stage: stage ?? 1, force: false })
   if (!stage) cpSync(join(ROOT, part, 'src'), join(folder, 'src'), { recursive: true })
   return folder

@@ -1,6 +1,6 @@
 // @module-tag slow
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { ROOT } from '../../../src/base/cli/root.ts'
 import { parseHeadings } from '../../../src/base/markdown/read.ts'
@@ -21,6 +21,7 @@ import {
 } from '../../../src/course/exercise/plan.ts'
 import { quote } from '../../support/quote.ts'
 import { runHere } from '../../support/run-here.ts'
+import { tempFolder, writeFiles } from '../../support/temp-folder.ts'
 import { copySolution, newFolderPath, replaceInFile } from './copy.ts'
 
 test('every part that has a chapter has an exercise', () => {
@@ -119,8 +120,7 @@ test('a BOM and CRLF line endings do not affect carried-over code', () => {
     const file = join(part1Folder, 'src/raft.ts')
     const studentCode = readFileSync(file, 'utf8').replace('/ 2) + 1', '/ 2) + 2 - 1')
     writeFileSync(file, encode(studentCode))
-    mkdirSync(join(part1Folder, 'test'))
-    writeFileSync(join(part1Folder, 'test/lab.ts'), '')
+    writeFiles(part1Folder, { 'test/lab.ts': '' })
     const folder = newFolderPath('part2')
     const options = { root: ROOT, part: 'part2', folder, stage: 1, force: false }
     const { own: names } = makeExercise({ ...options, from: part1Folder })
@@ -197,16 +197,12 @@ describe('the command', () => {
   })
 
   test('an import is gone only if the earlier part exports it and the later doesn’t', () => {
-    const root = newFolderPath('root')
-    for (const [path, text] of Object.entries({
+    const root = tempFolder({
       'part1/src/a.ts': 'export const gone = 1, kept = 1',
       'part2/src/a.ts': 'export const kept = 1, added = 1',
       'part1/src/b.ts': 'export const forwarded = 1',
       'part2/src/b.ts': "export * from './a.ts'",
-    })) {
-      mkdirSync(dirname(join(root, path)), { recursive: true })
-      writeFileSync(join(root, path), text)
-    }
+    })
     const isGone = isGoneFor(root, { from: 'part1', to: 'part2' }, 'src/raft.ts')
     const names = ['gone', 'kept', 'added', 'mine']
     expect(names.filter((name) => isGone('./a.ts', name))).toEqual(['gone'])

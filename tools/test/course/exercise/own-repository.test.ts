@@ -1,16 +1,15 @@
-import { execFileSync } from 'node:child_process'
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { prepareOwnRepository } from '../../../src/course/exercise/own-repository.ts'
+import { gitIn } from '../../support/git.ts'
 import { newFolderPath } from './copy.ts'
 
 function newClone(gitignore: string) {
   const root = newFolderPath('clone')
   mkdirSync(join(root, 'exercises/part1/timelines'), { recursive: true })
   writeFileSync(join(root, '.gitignore'), gitignore)
-  const git = (args: string) =>
-    execFileSync('git', args.split(' '), { cwd: root, encoding: 'utf8' })
+  const git = gitIn(root)
   git('init -q')
   return { root, git }
 }
@@ -23,7 +22,7 @@ test('a repository is recommended, and leaves out generated files', () => {
   expect(prepareOwnRepository(root)).toBe(true)
   git('init -q exercises')
   git('-C exercises add .')
-  expect(git('-C exercises ls-files')).toBe('.gitignore\npart1/.given-code\n')
+  expect(git('-C exercises ls-files')).toBe('.gitignore\npart1/.given-code')
 })
 
 test('nothing is recommended if a repository already covers the exercises', () => {

@@ -21,10 +21,10 @@ import {
   upgradeFiles,
   writeFiles,
 } from '../../../src/course/exercise/upgrade/upgrade.ts'
-import { grade } from '../../../src/course/grade/grade.ts'
 import { puzzleFiles } from '../../../src/course/puzzle/folder.ts'
 import { readPuzzles } from '../../../src/course/puzzle/puzzles.ts'
 import { exhaustiveUnless } from '../../support/sizes.ts'
+import { gradeFolder } from '../grade/grade-folder.ts'
 import { newFolderPath, SLOW } from './copy.ts'
 import { codeOf, NO_NEWS, oldExercise, solved } from './old-folders.ts'
 import { rewordMessages } from './reword.ts'
@@ -87,13 +87,7 @@ describe.each(RELEASES.slice(0, 6).map((commit) => commit.slice(0, 7)))(
         // A graded test must compare a message with `wording` from tools/harness.
         rewordMessages(join(folder, 'src'))
         linkPackages(ROOT, folder)
-        const options = {
-          name: `exercises/${part}`,
-          outDir: join(folder, 'out'),
-          seeds: 5,
-          scenarioSeeds: 1,
-        }
-        expect(await grade({ root: ROOT, folder, ...options })).toMatchObject({
+        expect(await gradeFolder(folder)).toMatchObject({
           failure: null,
           percent: 100,
         })

@@ -1,6 +1,3 @@
-// @module-tag slow
-/** An upgrade on disk: interrupted, repeated, and beside a reader's experiments. */
-import { execFileSync } from 'node:child_process'
 import fs, {
   appendFileSync,
   cpSync,
@@ -24,6 +21,7 @@ import {
   exerciseTarget,
   writeFiles,
 } from '../../../src/course/exercise/upgrade/upgrade.ts'
+import { gitIn } from '../../support/git.ts'
 import { createExercise, newFolderPath } from './copy.ts'
 import { oldExercise } from './old-folders.ts'
 
@@ -149,20 +147,12 @@ test('an experiment in the part stays out, or else nothing changes', () => {
   const filter = (path: string) => !path.endsWith('node_modules')
   cpSync(join(ROOT, 'part1'), join(root, 'part1'), { recursive: true, filter })
   writeFiles(root, new Map([[FILE_LIST, currentFileList(root)]]))
-  const git = (...args: string[]) =>
-    execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@b', ...args], {
-      cwd: root,
-    })
-  for (const args of [
-    ['init', '-q'],
-    ['add', '.'],
-    ['commit', '-qm', 'release'],
-  ])
-    git(...args)
+  const git = gitIn(root)
+  for (const args of ['init -q', 'add .', 'commit -qm release']) git(args)
   onTestFinished(() => rmSync(root, { recursive: true }))
   appendFileSync(join(root, 'part1', RAFT), 'export const experiment = 1\n')
   writeFileSync(join(root, 'part1/test/reader.test.ts'), '')
-  git('commit', '-qam', 'experiment')
+  git('commit -qam experiment')
 
   const withGit = writeOldFolder()
   expect(upgrade(withGit, root)).toContain('Upgraded')

@@ -2,39 +2,18 @@
 /** The grader blames the right method, and shows only failures that the code has. */
 
 import { readFileSync, writeFileSync } from 'node:fs'
-import { basename, join } from 'node:path'
+import { join } from 'node:path'
 import { expect, test, vi } from 'vitest'
 import { ROOT } from '../../../src/base/cli/root.ts'
 import { stubOutBodies } from '../../../src/course/exercise/bodies.ts'
 import { readPlan } from '../../../src/course/exercise/plan.ts'
-import { grade } from '../../../src/course/grade/grade.ts'
 import { SubmissionRunner } from '../../../src/course/grade/submission-runner.ts'
 import { quote } from '../../support/quote.ts'
 import { exhaustiveUnless } from '../../support/sizes.ts'
-import { copySolution, replaceInFile, SLOW } from '../exercise/copy.ts'
+import { copySolution, SLOW, solutionWith } from '../exercise/copy.ts'
+import { gradeFolder } from './grade-folder.ts'
 
 const RAFT_FILE = 'src/raft.ts'
-
-function solutionWith(part: string, ...edits: [from: string, to: string][]): string {
-  const folder = copySolution(part)
-  for (const [from, to] of edits) replaceInFile(folder, RAFT_FILE, from, to)
-  return folder
-}
-
-async function gradeFolder(folder: string, counterexampleSeeds = 0, cpuLimitS?: number) {
-  const location = { root: ROOT, folder, outDir: join(folder, 'out') }
-  const seeds = { seeds: 5, scenarioSeeds: 1, counterexampleSeeds }
-  const runner = new SubmissionRunner(cpuLimitS)
-  const onBlame = vi.fn()
-  const graded = await grade({
-    ...location,
-    ...seeds,
-    name: `exercises/${basename(folder)}`,
-    runner,
-    onBlame,
-  })
-  return { ...graded, stepsBeforeBlame: onBlame.mock.lastCall?.[0] }
-}
 
 const HALF_MAJORITY: [string, string] = [
   quote('part1', 'Math.floor(servers / 2) + 1'),
@@ -52,7 +31,7 @@ test('a counterexample keeps the student’s constructor', SLOW, async () => {
     [quote('part1', 'this.peers.length + 1'), 'this.#all().length + 1'],
     HALF_MAJORITY,
   )
-  const { failure } = await gradeFolder(folder, 300)
+  const { failure } = await gradeFolder(folder, { counterexampleSeeds: 300 })
   expect(failure?.mistake).toMatch(/, majority$/)
   expect(failure?.run?.what).toMatch(/^Election Safety/)
 })
@@ -68,7 +47,7 @@ test('another bug’s violation is not shown as a counterexample', SLOW, async (
       'this.peers.length === 6 ? 1 : this.peers.length + 1',
     ],
   )
-  const { failure } = await gradeFolder(folder, 300)
+  const { failure } = await gradeFolder(folder, { counterexampleSeeds: 300 })
   expect(failure?.mistake).toMatch(/, becomeLeader$/)
   expect(failure?.run).toBeNull()
 })
@@ -101,7 +80,7 @@ test('a design that doesn’t fit our code for its stubs is no bug', SLOW, async
   const laterStages = readPlan(ROOT, 'part1').stages.slice(2)
   const stubs = laterStages.flatMap(({ write }) => write)
   writeFileSync(file, stubOutBodies(readFileSync(file, 'utf8'), RAFT_FILE, stubs))
-  const { failure, steps } = await gradeFolder(folder, 300)
+  const { failure, steps } = await gradeFolder(folder, { counterexampleSeeds: 300 })
   expect(failure?.why).toMatch(/^isStill is not written yet/)
   expect(steps[0]).toMatchObject({ state: 'holds', unchecked: ['resetElectionTimer'] })
   expect(steps[1]?.unchecked).toBeUndefined()
@@ -179,8 +158,9 @@ test('a test that doesn’t finish is traced to its method', {
     [methodHeader, `${methodHeader}\n${HANGING_REGEX}`],
     [quote('part1', 'this.peers.length + 1'), '1 + this.peers.length'],
   )
-  const { failure, steps, stepsBeforeBlame } = await gradeFolder(folder, 0, 4)
-  expect(stepsBeforeBlame).toEqual(steps)
+  const [runner, onBlame] = [new SubmissionRunner(4), vi.fn()]
+  const { failure, steps } = await gradeFolder(folder, { runner, onBlame })
+  expect(onBlame.mock.lastCall?.[0]).toEqual(steps)
   expect(failure?.why).toMatch(/did not finish within 4 s/)
   expect(failure?.mistake).toMatch(/, becomeLeader$/)
 })

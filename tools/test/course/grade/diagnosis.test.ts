@@ -1,12 +1,10 @@
 // @module-tag slow
 /** The grader names the line that escapes the simulator, and shows type errors. */
 
-import { join } from 'node:path'
 import { expect, test, vi } from 'vitest'
-import { ROOT } from '../../../src/base/cli/root.ts'
-import { grade } from '../../../src/course/grade/grade.ts'
 import { quote } from '../../support/quote.ts'
-import { copySolution, replaceInFile, SLOW } from '../exercise/copy.ts'
+import { SLOW, solutionWith } from '../exercise/copy.ts'
+import { gradeFolder } from './grade-folder.ts'
 
 const INSERTION_POINT = quote(
   'part1',
@@ -17,16 +15,8 @@ const onMutedOutput = vi.fn()
 
 function gradeWith(...edits: [from: string, to: string][]) {
   onMutedOutput.mockClear()
-  const folder = copySolution('part1')
-  for (const [from, to] of edits) replaceInFile(folder, 'src/raft.ts', from, to)
-  const options = { root: ROOT, name: 'exercises/part1', seeds: 20, scenarioSeeds: 1 }
-  return grade({
-    ...options,
-    folder,
-    outDir: join(folder, 'out'),
-    counterexampleSeeds: 20,
-    onMutedOutput,
-  })
+  const options = { seeds: 20, counterexampleSeeds: 20, onMutedOutput }
+  return gradeFolder(solutionWith('part1', ...edits), options)
 }
 
 test.each([

@@ -1,15 +1,8 @@
-// @module-tag slow
-/**
- * How the grader explains common bugs. EXERCISE_ALL=1 tries all of them, and prints a
- * summary of each.
- */
-import { join } from 'node:path'
 import { afterAll, describe, expect, test } from 'vitest'
-import { ROOT } from '../../../src/base/cli/root.ts'
-import { grade } from '../../../src/course/grade/grade.ts'
 import { exhaustiveUnless } from '../../support/sizes.ts'
 import { copySolution, SLOW } from '../exercise/copy.ts'
 import { COMMON_BUGS } from './common-bugs.ts'
+import { gradeFolder } from './grade-folder.ts'
 
 const RUN_ALL = Boolean(process.env.EXERCISE_ALL)
 /** A single-server bug, a cluster bug, and one whose opposite fails a similar test. */
@@ -38,13 +31,7 @@ describe.each(selectedBugs)('$name', ({ name, part, inject, explainedIn, hint })
       scenarioSeeds: 3,
       counterexampleSeeds: hint ? 0 : 3_000,
     }
-    const location = {
-      root: ROOT,
-      name: exercise,
-      folder,
-      outDir: join(folder, 'out'),
-    }
-    const { failure } = await grade({ ...location, ...seedCounts })
+    const { failure } = await gradeFolder(folder, { name: exercise, ...seedCounts })
     if (hint) expect(failure?.why).toMatch(hint)
     const isExplained = explainedIn.some((heading) => failure?.read.includes(heading))
     if (isExplained) explainedCount += 1

@@ -4,11 +4,10 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { ROOT } from '../../../src/base/cli/root.ts'
-import { type Grade, grade } from '../../../src/course/grade/grade.ts'
 import { exhaustiveUnless } from '../../support/sizes.ts'
 import { copySolution, replaceInFile, SLOW } from '../exercise/copy.ts'
 import { readVariation, variationNames } from '../exercise/variations.ts'
+import { gradeFolder } from './grade-folder.ts'
 
 /** EXERCISE_ALL=1 uses the seeds of `npm run grade`. */
 const SEEDS = process.env.EXERCISE_ALL
@@ -16,18 +15,13 @@ const SEEDS = process.env.EXERCISE_ALL
   : { seeds: 20, scenarioSeeds: 1 }
 const SAMPLE_VARIATIONS = ['check-quorum-early', 'indexes-in-messages']
 
-function gradeCopy(part: string, folder: string): Promise<Grade> {
-  const outDir = join(folder, 'out')
-  return grade({ root: ROOT, name: `exercises/${part}`, folder, outDir, ...SEEDS })
-}
-
 for (const name of variationNames()) {
   const options = { ...SLOW, ...exhaustiveUnless(SAMPLE_VARIATIONS.includes(name)) }
   test(`${name} gets a full score`, options, async () => {
     const { part, files } = readVariation(name)
     const folder = copySolution(part)
     for (const [path, text] of files) writeFileSync(join(folder, path), text)
-    const { failure, percent, diagnoses = [] } = await gradeCopy(part, folder)
+    const { failure, percent, diagnoses = [] } = await gradeFolder(folder, SEEDS)
     expect(failure).toBeNull()
     expect(percent).toBe(100)
     const isExcused = diagnoses.join().includes('keeps its followers')
@@ -41,7 +35,7 @@ test.each([
 ])('a hard-coded %s is rejected', SLOW, async (setting, value, method) => {
   const folder = copySolution('part1')
   replaceInFile(folder, 'src/raft.ts', `this.timing.${setting}`, value)
-  const { failure, percent } = await gradeCopy('part1', folder)
+  const { failure, percent } = await gradeFolder(folder, SEEDS)
   expect(percent).toBeLessThan(100)
   expect(failure?.mistake).toContain(method)
 })

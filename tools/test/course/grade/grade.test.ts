@@ -10,34 +10,11 @@ import { applyBug, readGallery } from '../../../src/base/parts/gallery-bugs.ts'
 import { makeExercise } from '../../../src/course/exercise/make.ts'
 import { partsWithExercise, readPlan } from '../../../src/course/exercise/plan.ts'
 import { SolutionPatcher } from '../../../src/course/exercise/solution-patcher.ts'
-import { type Grade, grade } from '../../../src/course/grade/grade.ts'
 import { SubmissionRunner } from '../../../src/course/grade/submission-runner.ts'
 import { quote } from '../../support/quote.ts'
 import { exhaustiveUnless } from '../../support/sizes.ts'
 import { copySolution, newFolderPath, replaceInFile, SLOW } from '../exercise/copy.ts'
-
-/** @param cpuLimitS the CPU time limit per test. */
-function gradeFolder(
-  part: string,
-  folder: string,
-  seeds = 5,
-  cpuLimitS?: number,
-): Promise<Grade> {
-  const name = `exercises/${part}`
-  const outDir = join(folder, 'out')
-  const runnerOption =
-    cpuLimitS === undefined ? {} : { runner: new SubmissionRunner(cpuLimitS) }
-  // One seed is enough, since the part's own tests already run with ten.
-  return grade({
-    root: ROOT,
-    name,
-    folder,
-    seeds,
-    scenarioSeeds: 1,
-    outDir,
-    ...runnerOption,
-  })
-}
+import { gradeFolder } from './grade-folder.ts'
 
 const parts = partsWithExercise(ROOT)
 
@@ -48,7 +25,7 @@ describe.concurrent.each(parts)('the exercise for %s', (part) => {
   test('scores 0% when it is new', SLOW, async () => {
     const folder = newFolderPath(part)
     makeExercise({ root: ROOT, part, folder, stage: 1, force: false })
-    const { percent, failure } = await gradeFolder(part, folder)
+    const { percent, failure } = await gradeFolder(folder)
     expect(percent).toBe(0)
     expect(failure?.stage).toBe(plan.stages[0]?.title)
     expect(failure?.why).toMatch(/^\w+ is not written yet \(.+\)$/)
@@ -63,7 +40,7 @@ describe.concurrent.each(parts)('the exercise for %s', (part) => {
     makeExercise({ root: ROOT, part, folder, stage: 1, force: false })
     const solvedFiles = SolutionPatcher.of(ROOT, part, folder, plan)?.with([]) ?? []
     for (const [path, text] of solvedFiles) writeFileSync(path, text)
-    const graded = await gradeFolder(part, folder)
+    const graded = await gradeFolder(folder)
     expect(graded.failure).toBeNull()
     expect(graded.percent).toBe(100)
   })
@@ -83,7 +60,7 @@ for (const bug of bugs)
   }, async () => {
     const folder = copySolution(bug.part)
     writeFileSync(join(folder, bug.path.slice(bug.part.length)), applyBug(bug))
-    const { percent, failure } = await gradeFolder(bug.part, folder, 1_000)
+    const { percent, failure } = await gradeFolder(folder, { seeds: 1_000 })
     expect(percent).toBeLessThan(100)
     expect(failure?.why).not.toBe('')
   })
@@ -100,7 +77,7 @@ test(
     symlinkSync('private/var', join(parentDir, 'var'))
     const folder = join(parentDir, 'var', part)
     makeExercise({ root: ROOT, part, folder, stage: lastStubStage + 1, force: false })
-    const { percent, steps, failure } = await gradeFolder(part, folder)
+    const { percent, steps, failure } = await gradeFolder(folder)
     expect(steps[0]?.state).toBe('holds')
     expect(percent).toBe(Math.floor((100 * lastStubStage) / (stages.length + 2)))
     expect(failure?.why).toMatch(/^\w+ is not written yet \(.+\)$/)
@@ -148,15 +125,7 @@ test('a client that crashes gets a counterexample', {
     quote('part4/src/client.ts', 'new Hedger('),
     'new Missing(',
   )
-  const seeds = { seeds: 1, scenarioSeeds: 1, counterexampleSeeds: 20 }
-  const outDir = join(folder, 'out')
-  const { failure } = await grade({
-    root: ROOT,
-    name: 'exercises/part4',
-    folder,
-    outDir,
-    ...seeds,
-  })
+  const { failure } = await gradeFolder(folder, { seeds: 1, counterexampleSeeds: 20 })
   expect(failure?.run?.what).toContain('Missing is not defined')
 })
 
@@ -171,8 +140,8 @@ describe.concurrent('the first failure', () => {
       ] as const),
       'this.votesReceived.add(this.id)',
     )
-    const { failure } = await gradeFolder('part1', folder)
-    const secondRun = await gradeFolder('part1', folder)
+    const { failure } = await gradeFolder(folder)
+    const secondRun = await gradeFolder(folder)
     expect(secondRun.failure).toEqual(failure)
     expect(failure?.why).toMatch(/ \(seed \d+, at \d+ ms\)$/)
     expect(failure?.command).toMatch(/^\.\/dotest\.sh exercises\/part1 '.+' --seed \d+$/)
@@ -192,12 +161,12 @@ describe.concurrent('the first failure', () => {
       "throw new Error('not yet: countVotes (5.2)')",
     )
     replaceInFile(folder, 'src/raft.ts', quote('part1', '    this.countVotes()\n'), '')
-    const { percent, failure } = await gradeFolder('part1', folder)
+    const { percent, failure } = await gradeFolder(folder)
     expect(failure?.why).toBe('countVotes is not written yet (5.2)')
     expect(failure?.details).toBe('')
     expect(percent).toBe(0)
     replaceInFile(folder, 'src/raft.ts', 'this.countVotes()', '')
-    const unused = await gradeFolder('part1', folder)
+    const unused = await gradeFolder(folder)
     expect(unused.failure?.details).toContain('Nothing calls countVotes')
   })
 
@@ -213,7 +182,7 @@ describe.concurrent('the first failure', () => {
       quote('part1', 'this.currentTerm === term'),
       'this.currentTerm++ === term',
     )
-    const { steps, failure } = await gradeFolder('part1', folder)
+    const { steps, failure } = await gradeFolder(folder)
     expect(failure?.mistake).toContain('isStill')
     expect(steps.slice(0, 3).map(({ state }) => state)).toEqual([
       'holds',
@@ -233,7 +202,7 @@ describe.concurrent('the first failure', () => {
       'this.#half(servers)',
     )
     replaceInFile(folder, 'src/raft.ts', majorityHeader, `${helper}\n${majorityHeader}`)
-    const { failure } = await gradeFolder('part1', folder)
+    const { failure } = await gradeFolder(folder)
     expect(failure?.mistake).toMatch(/raft\.ts:\d+, majority \(also check #half\)$/)
   })
 
@@ -246,7 +215,7 @@ describe.concurrent('the first failure', () => {
       firstLine,
       `await new Promise(() => {})\n${firstLine}`,
     )
-    const { failure } = await gradeFolder('part4', folder)
+    const { failure } = await gradeFolder(folder)
     expect(failure?.why).toMatch(/^“.+” hangs waiting for something that never happens$/)
   })
 
@@ -285,7 +254,8 @@ describe.concurrent('the first failure', () => {
     )
     // Use a short CPU limit for the regex, which never finishes.
     const cpuLimitS = code.startsWith('/') ? 3 : undefined
-    const { percent, failure } = await gradeFolder('part1', folder, 5, cpuLimitS)
+    const runner = new SubmissionRunner(cpuLimitS)
+    const { percent, failure } = await gradeFolder(folder, { runner })
     expect(failure?.why).toMatch(pattern)
     expect(percent).toBe(0)
   }

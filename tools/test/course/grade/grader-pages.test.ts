@@ -10,24 +10,21 @@ import { ROOT } from '../../../src/base/cli/root.ts'
 import { listFilesRecursively } from '../../../src/base/parts/files.ts'
 import { readLastRun } from '../../../src/course/dotest/editor/last-run.ts'
 import type { GradeFailure } from '../../../src/course/grade/failure.ts'
-import { grade } from '../../../src/course/grade/grade.ts'
 import { rememberFailure } from '../../../src/course/grade/remember.ts'
 import { quote } from '../../support/quote.ts'
 import { createExercise, replaceInFile, SLOW } from '../exercise/copy.ts'
+import { gradeFolder } from './grade-folder.ts'
 
 async function failureOf(
   folder: string,
   counterexampleSeeds: number,
 ): Promise<GradeFailure> {
   const name = relative(ROOT, folder)
-  const seeds = { seeds: 300, scenarioSeeds: 1, counterexampleSeeds }
-  const outDir = join(folder, 'grade out')
-  const { failure } = await grade({
-    root: ROOT,
+  const { failure } = await gradeFolder(folder, {
     name,
-    folder,
-    outDir,
-    ...seeds,
+    outDir: join(folder, 'grade out'),
+    seeds: 300,
+    counterexampleSeeds,
     onResult: (result) => rememberFailure(name, result),
   })
   expect(failure).not.toHaveProperty('copy')

@@ -4,22 +4,19 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { ROOT } from '../../../src/base/cli/root.ts'
-import { grade } from '../../../src/course/grade/grade.ts'
 import { quote } from '../../support/quote.ts'
-import { copySolution, replaceInFile, SLOW } from '../exercise/copy.ts'
+import { SLOW, solutionWith } from '../exercise/copy.ts'
+import { gradeFolder } from './grade-folder.ts'
 
 const COUNT_VOTES_HEADER = quote('part1', 'private countVotes(): void {')
 /** The explorer bundles the code into one module, whose URL is that of lab.ts. */
 const ONLY_IN_EXPLORER = "if (import.meta.url.endsWith('lab.ts'))"
 
 async function gradeWith(from: string, to: string) {
-  const folder = copySolution('part1')
-  replaceInFile(folder, 'src/raft.ts', from, to)
+  const folder = solutionWith('part1', [from, to])
   const lines = readFileSync(join(folder, 'src/raft.ts'), 'utf8').split('\n')
   const line = lines.findIndex((text) => text.includes('/* here */')) + 1
-  const options = { root: ROOT, name: 'exercises/part1', seeds: 20, scenarioSeeds: 1 }
-  const graded = await grade({ ...options, folder, outDir: join(folder, 'out') })
+  const graded = await gradeFolder(folder, { seeds: 20 })
   return { ...graded, place: `exercises/part1/src/raft.ts:${line}` }
 }
 

@@ -1,6 +1,6 @@
 /** Finding the students in a class's directory, and the code that each handed in. */
-import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { readFileSync, symlinkSync } from 'node:fs'
+import { join } from 'node:path'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { listFilesRecursively } from '../../../src/base/parts/files.ts'
@@ -12,6 +12,7 @@ import {
 } from '../../../src/course/grade/students.ts'
 import { findSubmission } from '../../../src/course/grade/submissions.ts'
 import { seeded } from '../../../src/sim/harness/index.ts'
+import { writeFiles } from '../../support/temp-folder.ts'
 import { newFolderPath } from '../exercise/copy.ts'
 
 const ASSIGNMENT = {
@@ -24,8 +25,7 @@ const ASSIGNMENT = {
 function folderWith(files: string, below = ''): string {
   const folder = newFolderPath('class')
   for (const [path = '', text = path] of files.split('|').map((f) => f.split('='))) {
-    mkdirSync(dirname(join(folder, below, path)), { recursive: true })
-    writeFileSync(join(folder, below, path), text)
+    writeFiles(join(folder, below), { [path]: text })
   }
   return folder
 }

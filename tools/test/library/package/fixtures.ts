@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { execa, execaSync, type Options } from 'execa'
 import { ROOT } from '../../../src/base/cli/root.ts'
 import { freePorts } from '../../../src/live/processes/ports.ts'
-import { GIT_OPTIONS } from '../../support/git.ts'
+import { gitIn } from '../../support/git.ts'
 
 /** Commits the working tree, including uncommitted changes, to a new repository. */
 export function commitWorkingTree(repository: string): string {
@@ -12,10 +12,8 @@ export function commitWorkingTree(repository: string): string {
     const source = join(ROOT, file)
     if (file && existsSync(source)) cpSync(source, join(repository, file))
   }
-  const git = (...args: string[]) => execaSync('git', args, { cwd: repository })
-  git('init', '--quiet')
-  git('add', '.')
-  git(...GIT_OPTIONS, 'commit', '-qm', 'All')
+  const git = gitIn(repository)
+  for (const args of ['init -q', 'add .', 'commit -qm All']) git(args)
   return repository
 }
 

@@ -2,15 +2,14 @@
 import { randomInt } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { execa } from 'execa'
 import { expect, test, vi } from 'vitest'
 import { counter } from '../../../../examples/counter.ts'
-import { ROOT } from '../../../src/base/cli/root.ts'
 import { encode } from '../../../src/library/replica/encoding.ts'
 import type { Step } from '../../../src/library/simulate/checker.ts'
 import { simulate } from '../../../src/library/simulate/index.ts'
 import { MachineRun } from '../../../src/library/simulate/machine-run.ts'
 import { findReducer } from '../../../src/library/simulate/reducer.ts'
+import { run as runCommand, scriptCommand } from '../../support/start-command.ts'
 import { tempFolder } from '../../support/temp-folder.ts'
 
 type Apply = (state: { n: number; x: unknown }, digit: number) => unknown
@@ -178,8 +177,7 @@ test('a timer that would exit never makes a failing run pass', async () => {
         command: () => 1, invariant: ({ n }) => n < ${limit}, seeds: 1,
         outDir: ${JSON.stringify(tempFolder())},
       }).then(() => console.log('passed'), (error) => console.log(error.message))`
-    const args = ['--import', 'tsx', '--input-type=module', '-e', script]
-    return execa(process.execPath, args, { cwd: ROOT, reject: false })
+    return runCommand(scriptCommand(script))
   }
   expect(
     await Promise.all([

@@ -3,12 +3,12 @@
 /** Short runs of `npm run chaos` with real processes, on each kind of network. */
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { execa } from 'execa'
-import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import { ROOT } from '../../../src/base/cli/root.ts'
 import { findGalleryBug, portBugToPart } from '../../../src/base/parts/gallery-bugs.ts'
 import { whyNoNamespaces } from '../../../src/live/processes/unshare.ts'
 import { InvariantViolation } from '../../../src/sim/simulator/index.ts'
+import { programCommand, run, toolCommand } from '../../support/start-command.ts'
 import { tempFolder } from '../../support/temp-folder.ts'
 
 vi.setConfig({ testTimeout: 240_000 })
@@ -16,26 +16,10 @@ vi.setConfig({ testTimeout: 240_000 })
 /** Null if namespaces are available. */
 const skipReason = whyNoNamespaces()
 
-function startScript(file: string, ...args: readonly string[]) {
-  const nodeArgs = ['--import', 'tsx', join(ROOT, 'tools', file), ...args]
-  const command = execa(process.execPath, nodeArgs, { cwd: ROOT, reject: false })
-  onTestFinished(async () => {
-    command.kill('SIGKILL')
-    await command
-  })
-  return command
-}
-
 function runChaos(...args: readonly string[]) {
   // Long timeouts, so that a busy machine doesn't cause the failure.
   const longTimeouts = ['--election-timeout', '500-1000']
-  return startScript(
-    'src/live/chaos/cli.ts',
-    '--no-open',
-    '--json',
-    ...longTimeouts,
-    ...args,
-  )
+  return run(toolCommand('live/chaos', '--no-open', '--json', ...longTimeouts, ...args))
 }
 
 /** Throws first on a safety violation, so that CI doesn't retry the test. */
@@ -126,8 +110,8 @@ describe.skipIf(skipReason !== null)(
     })
 
     test('unplugging, one-way cuts, full disks, clock jumps and isolation work', async () => {
-      const { exitCode, stdout, stderr } = await startScript(
-        'test/live/chaos/machines.ts',
+      const { exitCode, stdout, stderr } = await run(
+        programCommand('tools/test/live/chaos/machines.ts'),
       )
       expect(stderr).toBe('')
       expect(exitCode).toBe(0)

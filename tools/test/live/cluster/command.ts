@@ -1,11 +1,9 @@
 /** Starts `npm run cluster -- --json` for a test, with real processes in real time. */
 import { rmSync } from 'node:fs'
 import { createServer } from 'node:net'
-import { join } from 'node:path'
 import { createInterface } from 'node:readline'
-import { execa } from 'execa'
 import { onTestFinished } from 'vitest'
-import { ROOT } from '../../../src/base/cli/root.ts'
+import { run, toolCommand } from '../../support/start-command.ts'
 
 /** Occupy a default port, so that concurrent test clusters don't race for the range. */
 const portBlocker = createServer().listen(7000, '127.0.0.1').unref()
@@ -27,9 +25,7 @@ export interface ReadyEvent {
 
 /** Starts the command and waits until its servers are running. */
 export async function startClusterCommand(...args: readonly string[]) {
-  const cli = join(ROOT, 'tools/src/live/cluster/cli.ts')
-  const nodeArgs = ['--import', 'tsx', cli, '--json', '--no-open', ...args]
-  const command = execa(process.execPath, nodeArgs, { cwd: ROOT, reject: false })
+  const command = run(toolCommand('live/cluster', '--json', '--no-open', ...args))
   const events: Record<string, unknown>[] = []
   const lines = createInterface({ input: command.stdout })
   const ready = await new Promise<ReadyEvent>((resolve) => {

@@ -5,7 +5,12 @@ import { readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { freePorts } from '../../../src/live/processes/ports.ts'
-import { run, SERVER_PARTS, toolCommand } from '../../support/start-command.ts'
+import {
+  run,
+  SERVER_PARTS,
+  scriptCommand,
+  toolCommand,
+} from '../../support/start-command.ts'
 import { tempFolder } from '../../support/temp-folder.ts'
 
 function failDirectorySync(code: string): string {
@@ -26,11 +31,11 @@ const NO_LOCK_ADDON = `{
   }
 }`
 
-function preloadEnv(code: string): Record<string, string> {
+function preloading(code: string) {
   const file = join(tempFolder(), 'preload.cjs')
   const syncExports = "require('node:module').syncBuiltinESMExports()"
   writeFileSync(file, `const fs = require('node:fs');${code};${syncExports}`)
-  return { NODE_OPTIONS: `--require ${JSON.stringify(file)}` }
+  return { env: { NODE_OPTIONS: `--require ${JSON.stringify(file)}` } }
 }
 
 describe.each([
@@ -57,7 +62,7 @@ describe.each([
         '--data',
         join(parent, 'data'),
       ]
-      const { exitCode, stderr } = await run(['./raft.sh', ...args], preloadEnv(code))
+      const { exitCode, stderr } = await run(['./raft.sh', ...args], preloading(code))
       expect(stderr).toMatch(message)
       expect(exitCode).toBe(1)
       expect(readdirSync(parent)).toEqual([])
@@ -66,8 +71,8 @@ describe.each([
 
   test('the cluster command prints one error', async () => {
     const { exitCode, stderr } = await run(
-      toolCommand('cluster', '--no-open'),
-      preloadEnv(code),
+      toolCommand('live/cluster', '--no-open'),
+      preloading(code),
     )
     expect(stderr).toMatch(message)
     expect(exitCode).toBe(2)
@@ -95,8 +100,7 @@ describe('on Windows', () => {
       const replica = await startReplica(machine, ${JSON.stringify({ id: 0, cluster, data })})
       console.log(await replica.submit('applied'))
       await replica.stop()`
-    const node = [process.execPath, '--import=tsx', '--input-type=module']
-    return run([...node, '-e', program], preloadEnv(windows + failDirectorySync(code)))
+    return run(scriptCommand(program), preloading(windows + failDirectorySync(code)))
   }
 
   test('a replica that may not sync its directory warns once, and carries on', async () => {
@@ -114,16 +118,22 @@ describe('on Windows', () => {
 })
 
 describe('the explorer', () => {
-  const command = toolCommand('explore', 'part3', '--seeds=10', '--jobs=1', '--no-open')
+  const command = toolCommand(
+    'sim/explore',
+    'part3',
+    '--seeds=10',
+    '--jobs=1',
+    '--no-open',
+  )
 
   test('blames missing file locks on the platform, not the part', async () => {
-    const result = await run(command, preloadEnv(NO_LOCK_ADDON))
+    const result = await run(command, preloading(NO_LOCK_ADDON))
     expect(result).toMatchObject({ exitCode: 2, stdout: '' })
     expect(result.stderr).toMatch(/^error: .*file locks are unavailable.*--faults.*$/)
   })
 
   test('needs no directory fsync', async () => {
-    const { exitCode } = await run(command, preloadEnv(failDirectorySync('EPERM')))
+    const { exitCode } = await run(command, preloading(failDirectorySync('EPERM')))
     expect(exitCode).toBe(0)
   })
 })
@@ -133,7 +143,7 @@ describe('with neither feature', () => {
 
   test('a simulated test passes and gets its timeline', async () => {
     const args = ['part3', 'a follower loses nothing', '--no-open']
-    const result = await run(['./dotest.sh', ...args], preloadEnv(code))
+    const result = await run(['./dotest.sh', ...args], preloading(code))
     expect(result).toMatchObject({
       exitCode: 0,
       stdout: expect.stringContaining('PASS'),
@@ -143,7 +153,10 @@ describe('with neither feature', () => {
 
   test('the linearizability checker reaches a verdict', async () => {
     const history = 'part5/histories/fresh.ndjson'
-    const result = await run(toolCommand('linearizable', history), preloadEnv(code))
+    const result = await run(
+      toolCommand('inspect/linearizable', history),
+      preloading(code),
+    )
     expect(result).toMatchObject({
       exitCode: 0,
       stdout: expect.stringMatching(/linearizable/i),

@@ -4,16 +4,19 @@ import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
-import { execa } from 'execa'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { ROOT } from '../../../src/base/cli/root.ts'
 import {
   checkPorts,
   checkSavedPorts,
   parsePort,
 } from '../../../src/live/processes/port-options.ts'
 import { areFree, freePorts } from '../../../src/live/processes/ports.ts'
-import { run, SERVER_PARTS, toolCommand } from '../../support/start-command.ts'
+import {
+  run,
+  SERVER_PARTS,
+  scriptCommand,
+  toolCommand,
+} from '../../support/start-command.ts'
 import { tempFolder } from '../../support/temp-folder.ts'
 import { startClusterCommand } from '../cluster/command.ts'
 
@@ -34,8 +37,7 @@ test('two workers never get the same port, and a claim keeps no process alive', 
   const ours = await freePorts(500)
   const script = `import { freePorts } from './tools/src/live/processes/ports.ts'
     console.log(JSON.stringify([...await freePorts(1000), ...await freePorts(1000)]))`
-  const args = ['--import', 'tsx', '--input-type=module', '-e', script]
-  const { stdout } = await execa(process.execPath, args, { cwd: ROOT })
+  const { stdout } = await run(scriptCommand(script), { reject: true })
   expect(new Set([...ours, ...JSON.parse(stdout)]).size).toBe(2500)
 })
 
@@ -64,7 +66,7 @@ describe('port options', () => {
     const base = await freePortRange()
     await occupy(base + offset)
     const { exitCode, stderr } = await run(
-      toolCommand(name, '--no-open', `${flag}=${base}`),
+      toolCommand(`live/${name}`, '--no-open', `${flag}=${base}`),
     )
     expect(stderr).toMatch(
       new RegExp(`^error: port ${base + offset} .*in use.*${flag}$`),

@@ -3,13 +3,14 @@
 /** Browser discovery, tested against a $PATH that contains only fake commands. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
+import { scriptCommand } from '../../support/start-command.ts'
+import { sharedTempFolder } from '../../support/temp-folder.ts'
 
 const TOOLS = join(import.meta.dirname, '../../..')
 const FIND_MODULE = pathToFileURL(join(TOOLS, 'src/repo/browser/find.ts')).href
@@ -41,28 +42,23 @@ const fakeApt = (available: string) => `
 /** A fake passwordless sudo, which runs the command after `-n`. */
 const FAKE_SUDO = 'export PATH=$PATH:/usr/bin:/bin AS_ROOT=yes; shift; exec "$@"'
 
-let bin: string
+const bin = sharedTempFolder()
 let finder: ChildProcess
 const downloadServer = createServer((_, response) => response.writeHead(404).end())
 
 beforeAll(async () => {
   await once(downloadServer.listen(0, '127.0.0.1'), 'listening')
-  bin = mkdtempSync(join(tmpdir(), 'raft browser '))
-  finder = spawn(
-    process.execPath,
-    ['--import', 'tsx', '--input-type=module', '--eval', PROGRAM],
-    {
-      cwd: TOOLS,
-      env: { PLAYWRIGHT_BROWSERS_PATH: bin },
-      stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
-    },
-  )
+  const [node, ...args] = scriptCommand(PROGRAM)
+  finder = spawn(node, args, {
+    cwd: TOOLS,
+    env: { PLAYWRIGHT_BROWSERS_PATH: bin },
+    stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
+  })
 })
 
 afterAll(() => {
   finder.kill()
   downloadServer.close()
-  rmSync(bin, { recursive: true })
 })
 
 beforeEach(() => {

@@ -1,7 +1,3 @@
-// @module-tag slow
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
 import { specifierFor } from '../../../src/base/parts/imports.ts'
 import {
@@ -9,29 +5,19 @@ import {
   checkToolImports,
   type ImportReport,
 } from '../../../src/repo/checks/imports.ts'
-
-type FileContents = Readonly<Record<string, string>>
+import { type Files, tempFolder } from '../../support/temp-folder.ts'
 
 async function problemsIn(
-  files: FileContents,
+  files: Files,
   check: (root: string) => Promise<ImportReport>,
 ): Promise<string[]> {
-  const root = mkdtempSync(join(tmpdir(), 'imports-'))
-  try {
-    for (const [file, text] of Object.entries(files)) {
-      mkdirSync(dirname(join(root, file)), { recursive: true })
-      writeFileSync(join(root, file), text)
-    }
-    const { modules, problems } = await check(root)
-    const sources = Object.keys(files).filter((file) => file.endsWith('.ts'))
-    expect(modules).toBeGreaterThanOrEqual(sources.length)
-    return [...problems].sort()
-  } finally {
-    rmSync(root, { recursive: true })
-  }
+  const { modules, problems } = await check(tempFolder(files))
+  const sources = Object.keys(files).filter((file) => file.endsWith('.ts'))
+  expect(modules).toBeGreaterThanOrEqual(sources.length)
+  return [...problems].sort()
 }
 
-function toolProblems(files: FileContents): Promise<string[]> {
+function toolProblems(files: Files): Promise<string[]> {
   return problemsIn(
     { 'scripts/a.ts': '', 'playground/a.ts': '', ...files },
     checkToolImports,
@@ -39,7 +25,7 @@ function toolProblems(files: FileContents): Promise<string[]> {
 }
 
 /** Checks a part that has these files in `src`. */
-function partProblems(files: FileContents): Promise<string[]> {
+function partProblems(files: Files): Promise<string[]> {
   const sources = Object.entries(files).map(([file, text]) => [
     `part4/src/${file}`,
     text,

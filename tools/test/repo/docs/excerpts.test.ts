@@ -1,9 +1,8 @@
 /** Excerpts in the chapters must match the code, and a bad address changes nothing. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { transformSync } from 'esbuild'
-import { expect, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import {
   type FillResult,
   fillExcerpts,
@@ -11,6 +10,8 @@ import {
 } from '../../../../scripts/docs/excerpts.ts'
 import { ROOT } from '../../../src/base/cli/root.ts'
 import { findDefinitions } from '../../../src/base/source/definitions.ts'
+import { captureOutput } from '../../support/capture-output.ts'
+import { tempFolder } from '../../support/temp-folder.ts'
 
 const SOURCE = `import { x } from 'y'
 
@@ -178,49 +179,39 @@ test('an unterminated block is an error', () => {
 })
 
 test('invalid UTF-8 and paths outside the root are reported with a location', () => {
-  const root = mkdtempSync(join(tmpdir(), 'excerpts '))
-  const stdout = vi.spyOn(process.stdout, 'write').mockReturnValue(true)
-  try {
-    const latin = Buffer.from('One.\n\nCaf\xe9.\n', 'latin1')
-    writeFileSync(join(root, 'latin.md'), latin)
-    writeFileSync(join(root, 'outside.md'), chapterWith('../../etc/passwd#root'))
-    expect(main(root, false)).toBe(1)
-    expect(stdout.mock.calls.join('')).toBe(
-      'latin.md:3: is not UTF-8; save the file in that encoding\n' +
-        'outside.md:3: there is no file ../../etc/passwd\n',
-    )
-    expect(readFileSync(join(root, 'latin.md')).equals(latin)).toBe(true)
-  } finally {
-    stdout.mockRestore()
-    rmSync(root, { recursive: true })
-  }
+  const root = tempFolder()
+  const stdout = captureOutput()
+  const latin = Buffer.from('One.\n\nCaf\xe9.\n', 'latin1')
+  writeFileSync(join(root, 'latin.md'), latin)
+  writeFileSync(join(root, 'outside.md'), chapterWith('../../etc/passwd#root'))
+  expect(main(root, false)).toBe(1)
+  expect(stdout()).toBe(
+    'latin.md:3: is not UTF-8; save the file in that encoding\n' +
+      'outside.md:3: there is no file ../../etc/passwd\n',
+  )
+  expect(readFileSync(join(root, 'latin.md')).equals(latin)).toBe(true)
 })
 
 test('the README’s reading times follow the length of each chapter', () => {
-  const root = mkdtempSync(join(tmpdir(), 'excerpts '))
-  const stdout = vi.spyOn(process.stdout, 'write').mockReturnValue(true)
+  const root = tempFolder()
+  const stdout = captureOutput()
   const table = (short: number, long: number) =>
     `| [A](a.md) | Short | ${short} min | |\n| [B](b.md) | Long | ${long} min | Post |\n`
   const readme = () => readFileSync(join(root, 'README.md'), 'utf8')
-  try {
-    writeFileSync(join(root, 'README.md'), table(5, 5))
-    writeFileSync(join(root, 'a.md'), 'word\n')
-    writeFileSync(join(root, 'b.md'), 'word '.repeat(2_400))
-    expect(main(root, true)).toBe(1)
-    expect(stdout.mock.calls.join('')).toMatch(/^README\.md:2: .* b\.md\n/)
-    expect(readme()).toBe(table(5, 5))
-    expect(main(root, false)).toBe(0)
-    expect(readme()).toBe(table(5, 10))
-    // Only the filled excerpt makes the chapter long enough to round up.
-    writeFileSync(join(root, 'b.ts'), `const TEXT = '${'word '.repeat(200)}'\n`)
-    writeFileSync(join(root, 'b.md'), 'word '.repeat(2_400) + chapterWith('b.ts#TEXT'))
-    expect(main(root, false)).toBe(0)
-    expect(readme()).toBe(table(5, 15))
-    expect(main(root, true)).toBe(0)
-  } finally {
-    stdout.mockRestore()
-    rmSync(root, { recursive: true })
-  }
+  writeFileSync(join(root, 'README.md'), table(5, 5))
+  writeFileSync(join(root, 'a.md'), 'word\n')
+  writeFileSync(join(root, 'b.md'), 'word '.repeat(2_400))
+  expect(main(root, true)).toBe(1)
+  expect(stdout()).toMatch(/^README\.md:2: .* b\.md\n/)
+  expect(readme()).toBe(table(5, 5))
+  expect(main(root, false)).toBe(0)
+  expect(readme()).toBe(table(5, 10))
+  // Only the filled excerpt makes the chapter long enough to round up.
+  writeFileSync(join(root, 'b.ts'), `const TEXT = '${'word '.repeat(200)}'\n`)
+  writeFileSync(join(root, 'b.md'), 'word '.repeat(2_400) + chapterWith('b.ts#TEXT'))
+  expect(main(root, false)).toBe(0)
+  expect(readme()).toBe(table(5, 15))
+  expect(main(root, true)).toBe(0)
 })
 
 test('a block in a list keeps its indentation', () => {

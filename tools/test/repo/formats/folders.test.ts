@@ -2,7 +2,7 @@
 /**
  * Which parts can open which data directories. The samples date from December 22, 2026.
  */
-import fs, { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import fs, { cpSync, readFileSync, rmSync } from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import { join } from 'node:path'
 import { pino } from 'pino'
@@ -11,10 +11,9 @@ import { ROOT } from '../../../src/base/cli/root.ts'
 import { listFolder } from '../../../src/base/parts/files.ts'
 import { freePorts } from '../../../src/live/processes/ports.ts'
 import { runHere } from '../../support/run-here.ts'
-import { sharedTempFolder } from '../../support/temp-folder.ts'
+import { tempFolder } from '../../support/temp-folder.ts'
 
 const SAMPLES_DIR = join(import.meta.dirname, 'folders')
-const tempRoot = sharedTempFolder()
 
 /** For each writer, the parts that can open its directory. The others must reject it. */
 const COMPATIBLE_PARTS: Record<string, readonly string[]> = {
@@ -28,7 +27,7 @@ const combinations = Object.keys(COMPATIBLE_PARTS).flatMap((writer) =>
 )
 
 const copySample = (writer: string) => {
-  const folder = mkdtempSync(join(tempRoot, `${writer}-`))
+  const folder = tempFolder()
   cpSync(join(SAMPLES_DIR, writer), folder, { recursive: true })
   rmSync(join(folder, 'list.txt'))
   return folder
@@ -100,9 +99,7 @@ test('a part 6 snapshot can bootstrap a server that joins part 7', {
   tags: 'slow',
 }, async () => {
   const first = await startPart('part7', copySample('part6'))
-  const second = await startPart('part7', mkdtempSync(join(tempRoot, 'new-')), [
-    first.address,
-  ])
+  const second = await startPart('part7', tempFolder(), [first.address])
   await second.server.join()
   const response = await fetch(`http://${second.address}/kv/list?consistency=stale`)
   expect(await response.text()).toBe('a,b')
@@ -115,7 +112,7 @@ test('a backup from part 6 or 7 restores to a new cluster', {
 }, async () => {
   for (const writer of ['part6', 'part7']) {
     const file = join(SAMPLES_DIR, writer, 'raft.log.snapshot-18')
-    const folder = join(mkdtempSync(join(tempRoot, 'new-')), 'data')
+    const folder = join(tempFolder(), 'data')
     const args = ['restore', file, '--id', '0', '--data', folder]
     const { exitCode, stdout } = await runHere('part7/src/operation/main.ts', ...args)
     expect({ exitCode, stdout }).toEqual({
@@ -128,7 +125,7 @@ test('a backup from part 6 or 7 restores to a new cluster', {
 test('earlier parts reject a directory that part 7 has just created', {
   tags: 'slow',
 }, async () => {
-  const folder = mkdtempSync(join(tempRoot, 'new-'))
+  const folder = tempFolder()
   const { server } = await startPart('part7', folder)
   await server.stop()
   const before = readContents(folder)
@@ -156,7 +153,7 @@ test.each(Object.keys(COMPATIBLE_PARTS))(
       fsyncSync: (fd: number) => synced.add(pathsByFd.get(fd)),
     })
     syncBuiltinESMExports()
-    const parent = mkdtempSync(join(tempRoot, 'above-'))
+    const parent = tempFolder()
     try {
       createDataDirectory(join(parent, 'data/0'))
     } finally {

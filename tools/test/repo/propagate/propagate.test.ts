@@ -1,15 +1,13 @@
-// @module-tag slow
-import { execFileSync } from 'node:child_process'
 import * as fs from 'node:fs'
-import { tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
-import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
+import { join } from 'node:path'
+import { afterEach, beforeAll, describe, expect, test } from 'vitest'
 import { changedDiffs, withDiffsRecorded } from '../../../src/repo/checks/part-diffs.ts'
 import { stalePatches } from '../../../src/repo/checks/patches.ts'
 import { Edit, format } from '../../../src/repo/propagate/edit.ts'
 import { propagate } from '../../../src/repo/propagate/propagate.ts'
 import { Workspace } from '../../../src/repo/propagate/workspace.ts'
-import { GIT_OPTIONS } from '../../support/git.ts'
+import { gitIn } from '../../support/git.ts'
+import { sharedTempFolder, writeFiles } from '../../support/temp-folder.ts'
 
 const CODE = `export class Log {
   commit(index: number): object {
@@ -147,15 +145,12 @@ describe('in a checkout', () => {
   const QUOTING_TEST = 'tools/test/slow.ts'
   const CHANGE =
     '-    this.last = best\n+    this.last = -best\n     for (const index of sorted) this.note(index)\n'
-  let root = ''
+  const root = sharedTempFolder()
 
-  function write(path: string, text: string) {
-    fs.mkdirSync(dirname(join(root, path)), { recursive: true })
-    fs.writeFileSync(join(root, path), text)
-  }
+  const write = (path: string, text: string) => writeFiles(root, { [path]: text })
   const read = (path: string) => fs.readFileSync(join(root, path), 'utf8')
   const edit = (path: string, change: Change) => write(path, change(read(path)))
-  const git = (args: string) => execFileSync('git', args.split(' '), { cwd: root })
+  const git = gitIn(root)
   const keepFirstSide = replace(/^<{7}.*\n([\s\S]*?)={7}\n[\s\S]*?>{7}.*\n/m, '$1')
 
   /** @returns the conflicts. */
@@ -166,7 +161,6 @@ describe('in a checkout', () => {
   }
 
   beforeAll(() => {
-    root = fs.mkdtempSync(join(tmpdir(), 'raft-propagate-'))
     write(FIRST, CODE)
     write(SECOND, `${CODE}// log\n`)
     write(THIRD, `${CODE.replace('[1]', '[3]')}// log\n`)
@@ -192,13 +186,12 @@ describe('in a checkout', () => {
     write('tools/part-diffs.json', withDiffsRecorded(root, PARTS))
     git('init -q -b main')
     git('add .')
-    git(`${GIT_OPTIONS.join(' ')} commit -qm t`)
+    git('commit -qm t')
   })
   afterEach(() => {
     git('checkout -q .')
     git('clean -qfd')
   })
-  afterAll(() => fs.rmSync(root, { recursive: true }))
 
   test('a rename is drift until it has reached everything that depends on it', () => {
     const drift = () =>

@@ -1,13 +1,8 @@
-// @module-tag slow
-/** `npm test` never leaves out a test of code that the reader has edited. */
-import { execFileSync } from 'node:child_process'
-import { mkdirSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { repeatedTests } from '../../../../scripts/testing/left-out.ts'
 import { currentFileList, FILE_LIST } from '../../../src/base/parts/released-part.ts'
-import { GIT_OPTIONS } from '../../support/git.ts'
-import { tempFolder } from '../../support/temp-folder.ts'
+import { gitIn } from '../../support/git.ts'
+import { tempFolder, writeFiles } from '../../support/temp-folder.ts'
 
 const PLUMBING = ['test/operation/server.test.ts', 'test/storage/log.test.ts']
 const FILES = ['src/raft.ts', 'test/lab.ts', 'test/rules.test.ts', ...PLUMBING]
@@ -15,21 +10,17 @@ const plumbingOf = (part: string) => PLUMBING.map((file) => `${part}/${file}`)
 
 function newCheckout(hasGit: boolean) {
   const root = tempFolder()
-  const write = (path: string, text: string) => {
-    mkdirSync(dirname(join(root, path)), { recursive: true })
-    writeFileSync(join(root, path), text)
-  }
-  const git = (...args: string[]) =>
-    execFileSync('git', [...GIT_OPTIONS, ...args], { cwd: root, stdio: 'pipe' })
+  const write = (path: string, text: string) => writeFiles(root, { [path]: text })
+  const git = gitIn(root)
   const commit = () => {
-    git('add', '.')
-    git('commit', '-qm', 'edit')
+    git('add .')
+    git('commit -qm edit')
   }
   for (const part of ['part1', 'part2', 'part3'])
     for (const file of FILES) write(`${part}/${file}`, 'ours')
   write(FILE_LIST, currentFileList(root))
   if (hasGit) {
-    git('init', '-q')
+    git('init -q')
     commit()
   }
   return { root, write, commit }

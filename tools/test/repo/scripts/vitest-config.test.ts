@@ -1,18 +1,11 @@
 // @module-tag slow
 /** Runs the real vitest configuration on a tiny checkout with glob syntax in its path. */
-import {
-  cpSync,
-  mkdirSync,
-  mkdtempSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs'
-import { tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
+import { cpSync, symlinkSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { execa } from 'execa'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { beforeAll, expect, test } from 'vitest'
 import { ROOT } from '../../../src/base/cli/root.ts'
+import { sharedTempFolder, writeFiles } from '../../support/temp-folder.ts'
 
 const PASSING_TEST = `import { test } from 'vitest'
   test('passes', () => {})`
@@ -56,22 +49,17 @@ const FILES = {
     scenario('plain', () => {})
     for (const n of [3, 5]) scenario(\`\${n} servers\`, () => {})`,
 }
-let checkout: string
+const checkout = join(sharedTempFolder(), 'raft-main (1)')
 
 beforeAll(() => {
-  checkout = mkdtempSync(join(tmpdir(), 'raft-main (1) '))
+  writeFiles(checkout, FILES)
   for (const name of ['package.json', 'vitest.config.ts', 'scripts']) {
     cpSync(join(ROOT, name), join(checkout, name), { recursive: true })
   }
   for (const name of ['node_modules', 'tools', 'playground']) {
     symlinkSync(join(ROOT, name), join(checkout, name))
   }
-  for (const [name, source] of Object.entries(FILES)) {
-    mkdirSync(dirname(join(checkout, name)), { recursive: true })
-    writeFileSync(join(checkout, name), source)
-  }
 })
-afterAll(() => rmSync(checkout, { recursive: true }))
 
 async function run(args: string[], env: Record<string, string> = {}): Promise<string> {
   const vitest = join(ROOT, 'node_modules/vitest/vitest.mjs')

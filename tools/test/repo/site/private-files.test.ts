@@ -1,13 +1,15 @@
 // @module-tag slow
 // @module-tag real-time
 /** A reader keeps keys, logs and data in the clone. The site must publish none of them. */
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { ROOT } from '../../../src/base/cli/root.ts'
 import { launchBrowser } from '../../../src/repo/browser/launch.ts'
 import { pageTest } from '../../support/page-test.ts'
+import { run, scriptCommand } from '../../support/start-command.ts'
+import { writeFiles } from '../../support/temp-folder.ts'
 import { ScratchRepo } from '../docs/scratch.ts'
 import { startDevServer } from './dev-server.ts'
 
@@ -58,15 +60,13 @@ test("a diff page leaves out a reader's files in a part's folder", async () => {
   const scratch = new ScratchRepo(ROOT)
   onTestFinished(() => scratch.remove())
   const cwd = scratch.folder
-  mkdirSync(join(cwd, 'part2/tls'))
-  for (const file of ['tls/token', 'src/keys.ndjson'])
-    writeFileSync(join(cwd, 'part2', file), 'hunter2\n')
+  for (const file of ['part2/tls/token', 'part2/src/keys.ndjson'])
+    writeFiles(cwd, { [file]: 'hunter2\n' })
   const script = `
     import { writeDiff } from './scripts/site/diffs.ts'
     writeDiff({ path: '', from: 'part1', to: 'part2' }, '.')`
   const expectOnlyOurFiles = async () => {
-    const args = ['--import', 'tsx', '--input-type=module', '--eval', script]
-    await execa(process.execPath, args, { cwd })
+    await run(scriptCommand(script), { cwd, reject: true })
     const html = readFileSync(join(cwd, 'index.html'), 'utf8')
     expect(html.includes('src/raft.ts')).toBe(true)
     expect(html.match(/hunter2|tls\/token/g)).toBeNull()

@@ -1,20 +1,15 @@
-/** Real timers, clocks, randomness and `await` are found, and look-alikes are not. */
-import { mkdirSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { createTempDir } from '../../../src/base/cli/cleanup.ts'
 import { ROOT } from '../../../src/base/cli/root.ts'
 import { listParts } from '../../../src/base/parts/find.ts'
 import { findEscapes, simulatedSources } from '../../../src/sim/diagnose/escapes.ts'
 import { parseSources } from '../../../src/sim/diagnose/harmless.ts'
 import { findTypeErrors } from '../../../src/sim/diagnose/type-errors.ts'
+import { tempFolder, writeFiles } from '../../support/temp-folder.ts'
 
 function folderWith(files: Record<string, string>) {
-  const folder = createTempDir('raft-escapes-')
-  for (const [file, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(folder, 'src', file)), { recursive: true })
-    writeFileSync(join(folder, 'src', file), text)
-  }
+  const folder = tempFolder()
+  writeFiles(join(folder, 'src'), files)
   return folder
 }
 

@@ -2,7 +2,6 @@
 /** Misbehaving parts, case files and systems that the explorer must handle. */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { execaSync } from 'execa'
 import { describe, expect, test, vi } from 'vitest'
 import { ROOT } from '../../../src/base/cli/root.ts'
 import { compilePart } from '../../../src/base/parts/compile.ts'
@@ -12,6 +11,7 @@ import { loadPart } from '../../../src/sim/explore/load.ts'
 import { runSchedule } from '../../../src/sim/explore/run.ts'
 import { generatorOptionsFor } from '../../../src/sim/explore/search.ts'
 import { makePipe } from '../../support/pipe.ts'
+import { run, toolCommand } from '../../support/start-command.ts'
 import { sharedTempFolder } from '../../support/temp-folder.ts'
 import { defaultSchedule } from './helpers.ts'
 
@@ -282,10 +282,9 @@ test('a case in UTF-16 without a byte order mark is rejected with the remedy', a
 })
 
 test('a replay does not overwrite its case file', async () => {
-  const main = join(ROOT, 'tools/src/sim/explore/cli.ts')
   const file = join(directory, 'replay.log')
   writeFileSync(file, JSON.stringify(VALID_CASE))
   const args = ['--replay', file, '--out-dir', directory, '--no-open']
-  execaSync(process.execPath, ['--import', 'tsx', main, ...args], { cwd: ROOT })
+  await run(toolCommand('sim/explore', ...args), { reject: true })
   expect(JSON.parse(readFileSync(file, 'utf8'))).toEqual(VALID_CASE)
 })

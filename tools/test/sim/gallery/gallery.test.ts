@@ -1,5 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import {
@@ -8,6 +7,7 @@ import {
   readGallery,
 } from '../../../src/base/parts/gallery-bugs.ts'
 import { makePipe } from '../../support/pipe.ts'
+import { tempFolder } from '../../support/temp-folder.ts'
 import { findFailingSeed } from '../explore/helpers.ts'
 
 const { bugs: gallery, problems } = readGallery()
@@ -36,33 +36,28 @@ test('every bug applies to its part and cites the paper', () => {
 })
 
 test('invalid gallery files are reported, and the valid ones still load', () => {
-  const directory = mkdtempSync(join(tmpdir(), 'gallery '))
-  const write = (name: string, text: string) =>
-    writeFileSync(join(directory, name), text)
   const { diff } = findGalleryBug('figure-8')
   const head = 'title: a\ngroup: log\nbreaks: 5.4.2\nseen: often\n\nA description.\n\n'
-  try {
-    write('good.diff', head + diff)
-    write('empty.diff', '')
-    write('far.diff', head + diff.replaceAll('part2/src/raft.ts', '../../etc/passwd'))
-    write('group.diff', (head + diff).replace('group: log', 'group: \u001b[31m'))
-    write('hunk.diff', head + diff.replace(/@@.*@@/, '@@ @@'))
-    write('title.diff', (head + diff).replace('title: a\n', ''))
-    mkdirSync(join(directory, 'folder.diff'))
-    makePipe(join(directory, 'pipe.diff'))
-    const { bugs, problems } = readGallery(directory)
-    expect(bugs.map(({ name }) => name)).toEqual(['good'])
-    const noDiff = 'must contain a diff of exactly one file, such as part1/src/raft.ts'
-    expect(problems.toSorted()).toEqual([
-      `tools/gallery/empty.diff ${noDiff}`,
-      `tools/gallery/far.diff ${noDiff}`,
-      expect.stringContaining('tools/gallery/group.diff has the unknown group "'),
-      `tools/gallery/hunk.diff ${noDiff}`,
-      'tools/gallery/title.diff needs a "title: …" line before its diff',
-    ])
-  } finally {
-    rmSync(directory, { recursive: true })
-  }
+  const directory = tempFolder({
+    'good.diff': head + diff,
+    'empty.diff': '',
+    'far.diff': head + diff.replaceAll('part2/src/raft.ts', '../../etc/passwd'),
+    'group.diff': (head + diff).replace('group: log', 'group: \u001b[31m'),
+    'hunk.diff': head + diff.replace(/@@.*@@/, '@@ @@'),
+    'title.diff': (head + diff).replace('title: a\n', ''),
+  })
+  mkdirSync(join(directory, 'folder.diff'))
+  makePipe(join(directory, 'pipe.diff'))
+  const { bugs, problems } = readGallery(directory)
+  expect(bugs.map(({ name }) => name)).toEqual(['good'])
+  const noDiff = 'must contain a diff of exactly one file, such as part1/src/raft.ts'
+  expect(problems.toSorted()).toEqual([
+    `tools/gallery/empty.diff ${noDiff}`,
+    `tools/gallery/far.diff ${noDiff}`,
+    expect.stringContaining('tools/gallery/group.diff has the unknown group "'),
+    `tools/gallery/hunk.diff ${noDiff}`,
+    'tools/gallery/title.diff needs a "title: …" line before its diff',
+  ])
 })
 
 test('a diff still applies if only spaces differ', () => {

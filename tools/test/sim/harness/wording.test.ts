@@ -1,9 +1,9 @@
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, expect, test, vi } from 'vitest'
 import { wording } from '../../../src/sim/harness/wording.ts'
-import { newFolderPath } from '../../course/exercise/copy.ts'
 import { rewordMessages } from '../../course/exercise/reword.ts'
+import { tempFolder } from '../../support/temp-folder.ts'
 
 afterEach(() => vi.unstubAllEnvs())
 
@@ -20,11 +20,11 @@ test('an exercise may use any message, but must have one', () => {
 })
 
 test('rewording replaces messages and preserves API strings', () => {
-  const folder = newFolderPath('part1')
+  const folder = tempFolder({
+    'a.ts': `f('§', 'not done', 'too late', \`server \${g('is down')}\`)`,
+    'b.ts': "type Outcome = 'not done'",
+  })
   const file = join(folder, 'a.ts')
-  mkdirSync(folder, { recursive: true })
-  writeFileSync(join(folder, 'b.ts'), "type Outcome = 'not done'")
-  writeFileSync(file, `f('§', 'not done', 'too late', \`server \${g('is down')}\`)`)
   rewordMessages(folder)
   expect(readFileSync(file, 'utf8')).toBe("f('§', 'not done', 'reworded', 'reworded')")
 })

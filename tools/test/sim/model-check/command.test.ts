@@ -1,22 +1,19 @@
 import { join } from 'node:path'
-import { execa } from 'execa'
 import { expect, test } from 'vitest'
-import { ROOT } from '../../../src/base/cli/root.ts'
 import { readCase, saveCase } from '../../../src/sim/explore/case.ts'
 import {
   caseFromReport,
   createModelCheckTask,
 } from '../../../src/sim/explore/model-check.ts'
 import { search } from '../../../src/sim/model-check/task.ts'
+import { run, toolCommand } from '../../support/start-command.ts'
 import { sharedTempFolder } from '../../support/temp-folder.ts'
 import { loadPartWithBug } from './helpers.ts'
 
 const directory = sharedTempFolder()
 
 function explore(...args: string[]) {
-  const main = join(ROOT, 'tools/src/sim/explore/cli.ts')
-  const options = { cwd: ROOT, reject: false, stripFinalNewline: false } as const
-  return execa(process.execPath, ['--import', 'tsx', main, ...args], options)
+  return run(toolCommand('sim/explore', ...args), { stripFinalNewline: false })
 }
 
 test('--model-check reports its bounds and finds no violation', async () => {
