@@ -1,6 +1,6 @@
 /** Decisions that depend on a whole history: its model, key style and initial value. */
 import type { ModelName } from './check.ts'
-import { HistoryError } from './events.ts'
+import { HistoryError } from './error.ts'
 import type { RawEvent } from './source.ts'
 import { canonical, isPair, isSame } from './values.ts'
 

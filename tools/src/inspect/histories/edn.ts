@@ -1,6 +1,6 @@
 /** Jepsen's history.edn: one map per line, or a vector of maps in any layout. */
 import { createEdnParser, ednToJson, keywordName, parseFlatMap } from './edn-values.ts'
-import { HistoryError } from './events.ts'
+import { HistoryError } from './error.ts'
 import type { HistorySource, RawEvent, SkippedLines } from './source.ts'
 import { isPair, isRecord } from './values.ts'
 

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { HistoryError } from './events.ts'
+import { HistoryError } from './error.ts'
 
 /** An error in a line that was held back until the file's format was known. */
 export class EarlierLineError extends HistoryError {

@@ -1,5 +1,5 @@
 /** JSON events, one per line, optionally inside an array. */
-import { HistoryError } from './events.ts'
+import { HistoryError } from './error.ts'
 import type { HistorySource, RawEvent } from './source.ts'
 import { isRecord } from './values.ts'
 

@@ -1,8 +1,8 @@
 /** Gives the events of every format one meaning, as documented in docs/histories.md. */
 import type { ModelName } from './check.ts'
 import { type Conventions, inferConventions, isRead, isTuple } from './conventions.ts'
+import { HistoryError } from './error.ts'
 import { atLine } from './error-location.ts'
-import { HistoryError } from './events.ts'
 import type { History } from './history.ts'
 import { mergeBlocksByTime } from './joined.ts'
 import { HistoryBuilder, type HistoryRow } from './rows.ts'

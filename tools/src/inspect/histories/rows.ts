@@ -1,6 +1,6 @@
 /** This project's history format, with one row per event. */
 import { checkLinearizability, type HistoryCheckResult } from './check.ts'
-import { HistoryError } from './events.ts'
+import { HistoryError } from './error.ts'
 import type {
   Condition,
   History,

@@ -2,7 +2,7 @@
 import { z } from 'zod'
 import { type Conventions, isRead, OPERATIONS } from './conventions.ts'
 import { keywordName } from './edn-values.ts'
-import { HistoryError } from './events.ts'
+import { HistoryError } from './error.ts'
 import type { ListItem } from './history.ts'
 import type { HistoryRow } from './rows.ts'
 import type { RawEvent } from './source.ts'

@@ -1,5 +1,5 @@
 /** JSON values, compared structurally. */
-import { HistoryError } from './events.ts'
+import { HistoryError } from './error.ts'
 
 export function isRecord(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null && !Array.isArray(value)

@@ -27,7 +27,7 @@ import {
   type ModelName,
   UNKNOWN_CHECK_RESULT,
 } from '../histories/check.ts'
-import { HistoryError } from '../histories/events.ts'
+import { HistoryError } from '../histories/error.ts'
 import { explainCheckResult, explainUnknown } from '../histories/explain.ts'
 import { failedWriteHint } from '../histories/failed-writes.ts'
 import { parseInitial, suggestInitial } from '../histories/initial-value.ts'
