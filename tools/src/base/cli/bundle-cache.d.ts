@@ -8,7 +8,7 @@ export interface BundleOptions
 }
 
 /** A `banner` that lets an ES module include CommonJS packages, which call `require`. */
-export const REQUIRE_BANNER: { readonly js: string }
+export declare const REQUIRE_BANNER: { readonly js: string }
 
 /** The folder of an up-to-date build, if `cache` has one. */
 export function findBundle(cache: string, options: BundleOptions): string | undefined
