@@ -5,7 +5,7 @@
 import { median } from '../../tools/bench/statistics.ts'
 import PANELS from './benchmarks.json' with { type: 'json' }
 import type { Figure } from './render.ts'
-import { box, label, path } from './shapes.ts'
+import { box, label, path, remark } from './shapes.ts'
 
 interface Panel {
   readonly title: string
@@ -31,10 +31,7 @@ export const BENCHMARK_FIGURES: readonly Figure[] = [
     name: 'etcd-comparison',
     height: HEIGHT,
     title: 'Throughput, latency, failover time and restart time of part 7 and etcd',
-    draw: () => [
-      ...PANELS.flatMap(drawPanel),
-      label(MARGIN, HEIGHT - 16, LEGEND, 'small', 'start'),
-    ],
+    draw: () => [...PANELS.flatMap(drawPanel), remark(MARGIN, HEIGHT - 16, LEGEND)],
   },
 ]
 
@@ -67,7 +64,7 @@ function drawPanel({ title, note, unit, part7, etcd }: Panel, index: number): st
   }
   return [
     label(x, y, title, 'strong', 'start'),
-    label(x, y + 17, note, 'small', 'start'),
+    remark(x, y + 17, note),
     ...drawBar('part 7', part7, y + 28, 'leader'),
     ...drawBar('etcd', etcd, y + 54, 'follower'),
   ]

@@ -1,7 +1,16 @@
 /** Figures on client requests, sessions and linearizable reads. */
 import { MAX_DRIFT } from '../../part5/src/reads.ts'
 import type { Figure } from './render.ts'
-import { arrow, arrowhead, box, label, path, straightArrow, tile } from './shapes.ts'
+import {
+  arrow,
+  arrowhead,
+  box,
+  label,
+  path,
+  remark,
+  straightArrow,
+  tile,
+} from './shapes.ts'
 
 export const CLIENT_FIGURES: readonly Figure[] = [
   {
@@ -72,22 +81,21 @@ function readIndexRound(): string[] {
   ] as const) {
     out.push(label(24, y + 5, name, 'strong', 'start'), path(`M 100 ${y} H 696`, 'wire'))
   }
-  const message = (from: [number, number], to: [number, number]) => arrow([from, to])
   return [
     ...out,
     box(232, leaderY - 12, 260, 24, 'leader'),
     label(362, leaderY + 5, 'the read waits'),
-    message([190, clientY], [230, leaderY - 4]),
+    straightArrow(190, clientY, 230, leaderY - 4),
     label(180, clientY - 12, 'get x', 'code'),
-    message([496, leaderY - 4], [536, clientY + 2]),
+    straightArrow(496, leaderY - 4, 536, clientY + 2),
     label(544, clientY - 12, 'x = 1', 'code'),
-    message([150, leaderY], [210, followerY - 2]),
-    message([222, followerY], [282, leaderY + 14]),
+    straightArrow(150, leaderY, 210, followerY - 2),
+    straightArrow(222, followerY, 282, leaderY + 14),
     label(186, followerY + 24, 'round 7', 'strong'),
     label(186, followerY + 42, 'sent before the read arrived:', 'note'),
     label(186, followerY + 58, 'does not count', 'note'),
-    message([310, leaderY + 12], [380, followerY - 2]),
-    message([400, followerY], [470, leaderY + 14]),
+    straightArrow(310, leaderY + 12, 380, followerY - 2),
+    straightArrow(400, followerY, 470, leaderY + 14),
     label(410, followerY + 24, 'round 8', 'strong'),
     label(410, followerY + 42, 'sent after it and acknowledged:', 'small'),
     label(410, followerY + 58, 'two of three follow this leader', 'small'),
@@ -145,11 +153,11 @@ function lease(): string[] {
       'follower',
       `promise: no votes for ${promiseMs} ms`,
     ),
-    label(at(receivedMs) + 6, y - 7, 'receives it', 'small', 'start'),
+    remark(at(receivedMs) + 6, y - 7, 'receives it'),
   ]
   return [
     label(24, 65, 'leader', 'strong', 'start'),
-    label(at(0), 36, 'sends a heartbeat', 'small', 'start'),
+    remark(at(0), 36, 'sends a heartbeat'),
     tile(at(0), 44, leaseMs * 3, 32, 'leader', `lease: ${leaseMs} ms`),
     tile(
       at(leaseMs),
@@ -165,7 +173,7 @@ function lease(): string[] {
     path(`M ${at(160)} 26 V 248`, 'mark'),
     label(at(163), 56, 'no new leader', 'note', 'start'),
     label(at(163), 72, 'before this line', 'note', 'start'),
-    label(24, 252, 'time', 'small', 'start'),
+    remark(24, 252, 'time'),
     straightArrow(at(0), 248, 700, 248),
     ...[0, leaseMs, promiseMs].flatMap((ms) => [
       path(`M ${at(ms)} 243 v 10`, 'wire'),

@@ -1,6 +1,16 @@
 /** Figures on replicated state machines, quorums and elections. */
 import type { Figure } from './render.ts'
-import { arrow, box, circle, curve, label, logCells, path } from './shapes.ts'
+import {
+  arrow,
+  box,
+  circle,
+  curve,
+  label,
+  logCells,
+  path,
+  remark,
+  straightArrow,
+} from './shapes.ts'
 
 export const ELECTION_FIGURES: readonly Figure[] = [
   {
@@ -51,12 +61,7 @@ function replicatedStateMachines(): string[] {
         [1, 'x=3'],
       ]),
     )
-    out.push(
-      arrow([
-        [484, y + 16],
-        [542, y + 16],
-      ]),
-    )
+    out.push(straightArrow(484, y + 16, 542, y + 16))
     out.push(
       box(546, y - 6, 128, 44, 'box'),
       label(610, y + 13, 'state machine', 'small'),
@@ -73,10 +78,7 @@ function replicatedStateMachines(): string[] {
   )
   out.push(label(396, 16, 'the log', 'small'))
   out.push(
-    arrow([
-      [216, 92],
-      [216, 104],
-    ]),
+    straightArrow(216, 92, 216, 104),
     arrow([
       [204, 92],
       [204, 98],
@@ -107,13 +109,7 @@ function quorumOverlap(): string[] {
 }
 
 function terms(): string[] {
-  const out = [
-    label(24, 30, 'time', 'small', 'start'),
-    arrow([
-      [60, 26],
-      [690, 26],
-    ]),
-  ]
+  const out = [remark(24, 30, 'time'), straightArrow(60, 26, 690, 26)]
   const spans: [string, number, number, number][] = [
     ['term 1', 24, 40, 140],
     ['term 2', 212, 60, 160],
@@ -126,13 +122,10 @@ function terms(): string[] {
     out.push(label(x + (electionWidth + leaderWidth) / 2, 130, name))
   }
   out.push(label(468, 152, 'split vote:', 'note'), label(468, 168, 'no leader', 'note'))
-  out.push(
-    box(24, 152, 14, 14, 'candidate'),
-    label(46, 164, 'election', 'small', 'start'),
-  )
+  out.push(box(24, 152, 14, 14, 'candidate'), remark(46, 164, 'election'))
   out.push(
     box(112, 152, 14, 14, 'leader'),
-    label(134, 164, 'one leader at most, and heartbeats', 'small', 'start'),
+    remark(134, 164, 'one leader at most, and heartbeats'),
   )
   return out
 }
@@ -146,27 +139,15 @@ function roles(): string[] {
     label(366, y + 5, 'Candidate', 'strong'),
     circle(610, y, 56, 'leader'),
     label(610, y + 5, 'Leader', 'strong'),
-    arrow([
-      [24, y],
-      [62, y],
-    ]),
+    straightArrow(24, y, 62, y),
     label(40, y - 12, 'start', 'code small'),
-    arrow([
-      [176, y - 14],
-      [310, y - 14],
-    ]),
+    straightArrow(176, y - 14, 310, y - 14),
     label(244, y - 44, 'election timeout', 'small'),
     label(244, y - 26, 'startElection', 'code small'),
-    arrow([
-      [422, y - 14],
-      [554, y - 14],
-    ]),
+    straightArrow(422, y - 14, 554, y - 14),
     label(488, y - 44, 'majority of votes', 'small'),
     label(488, y - 26, 'becomeLeader', 'code small'),
-    arrow([
-      [312, y + 16],
-      [178, y + 16],
-    ]),
+    straightArrow(312, y + 16, 178, y + 16),
     label(244, y + 38, 'a leader, or', 'small'),
     label(244, y + 54, 'a higher term', 'small'),
     label(244, y + 72, 'becomeFollower', 'code small'),

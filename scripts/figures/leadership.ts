@@ -1,6 +1,6 @@
 /** Figures on keeping a stable leader. */
 import type { Figure } from './render.ts'
-import { label, path, straightArrow, tile } from './shapes.ts'
+import { label, path, remark, straightArrow, tile } from './shapes.ts'
 
 export const LEADERSHIP_FIGURES: readonly Figure[] = [
   {
@@ -43,10 +43,10 @@ function rejoin(top: number, hasPreVote: boolean): string[] {
       'strong',
       'start',
     ),
-    label(24, leaderY + 21, 'server 1', 'small', 'start'),
+    remark(24, leaderY + 21, 'server 1'),
     span(92, leaderY, hasPreVote ? 604 : 478, 'leader', 'leader of term 1'),
     ...(hasPreVote ? [] : [span(570, leaderY, 126, 'follower', 'term 4')]),
-    label(24, serverY + 21, 'server 0', 'small', 'start'),
+    remark(24, serverY + 21, 'server 0'),
     span(
       92,
       serverY,
@@ -82,10 +82,10 @@ function checkQuorum(): string[] {
         ),
   ]
   return [
-    label(24, leaderY + 21, 'server 1', 'small', 'start'),
+    remark(24, leaderY + 21, 'server 1'),
     tile(92, leaderY, 320, 32, 'leader', 'leader of term 1'),
     tile(412, leaderY, 284, 32, 'follower', 'steps down'),
-    label(24, followerY + 21, 'server 0', 'small', 'start'),
+    remark(24, followerY + 21, 'server 0'),
     tile(92, followerY, 484, 32, 'follower', 'follower'),
     tile(576, followerY, 120, 32, 'leader', 'leads term 2'),
     ...[104, 148, 192, 236, 280, 324, 368].flatMap((x, i) => heartbeat(x, i === 0)),
@@ -100,15 +100,15 @@ function checkQuorum(): string[] {
 function transfer(): string[] {
   const [leaderY, targetY, otherY] = [50, 146, 232]
   return [
-    label(24, leaderY + 21, 'old leader', 'small', 'start'),
+    remark(24, leaderY + 21, 'old leader'),
     tile(96, leaderY, 64, 32, 'leader', 'leader'),
     tile(160, leaderY, 352, 32, 'leader', '1. accepts no commands'),
     tile(512, leaderY, 184, 32, 'follower', 'follower'),
-    label(24, targetY + 21, 'target', 'small', 'start'),
+    remark(24, targetY + 21, 'target'),
     tile(96, targetY, 384, 32, 'follower', 'follower'),
     tile(480, targetY, 112, 32, 'candidate', 'candidate'),
     tile(592, targetY, 104, 32, 'leader', 'leader'),
-    label(24, otherY + 21, 'other', 'small', 'start'),
+    remark(24, otherY + 21, 'other'),
     tile(96, otherY, 600, 32, 'follower', 'follower'),
     label(248, 120, '2. missing entries', 'strong', 'end'),
     straightArrow(252, leaderY + 32, 274, targetY - 2),
@@ -120,7 +120,7 @@ function transfer(): string[] {
     label(488, 210, '4. RequestVote, with isHandover', 'strong', 'end'),
     straightArrow(568, leaderY + 32, 590, targetY - 2),
     straightArrow(568, otherY, 590, targetY + 34),
-    label(592, 120, 'vote', 'small', 'start'),
-    label(592, 210, 'vote', 'small', 'start'),
+    remark(592, 120, 'vote'),
+    remark(592, 210, 'vote'),
   ]
 }

@@ -1,6 +1,15 @@
 /** Figures on membership changes. */
 import type { Figure } from './render.ts'
-import { box, circle, label, logCells, path, straightArrow, tile } from './shapes.ts'
+import {
+  box,
+  circle,
+  label,
+  logCells,
+  path,
+  remark,
+  straightArrow,
+  tile,
+} from './shapes.ts'
 
 export const MEMBERSHIP_FIGURES: readonly Figure[] = [
   {
@@ -99,14 +108,12 @@ function concurrentChangesBug(): string[] {
       ['3 has term 2 now,', 'and rejects server 1'],
     ],
   ]
-  const out = [0, 1, 2, 3].map((id) =>
-    label(16, 109 + id * 46, `server ${id}`, 'small', 'start'),
-  )
+  const out = [0, 1, 2, 3].map((id) => remark(16, 109 + id * 46, `server ${id}`))
   steps.forEach(([name, caption, leader, logs, result], i) => {
     const x = 78 + i * 160
     out.push(label(x, 28, name, 'strong', 'start'))
     caption.forEach((line, at) => {
-      out.push(label(x, 48 + at * 16, line, 'small', 'start'))
+      out.push(remark(x, 48 + at * 16, line))
     })
     logs.forEach((log, id) => {
       const y = 86 + id * 46
@@ -120,12 +127,10 @@ function concurrentChangesBug(): string[] {
     })
   })
   out.push(
-    label(
+    remark(
       16,
       334,
       'Each entry shows its term on top. “−0” removes server 0. The leader is outlined.',
-      'small',
-      'start',
     ),
   )
   return out
@@ -150,10 +155,10 @@ function catchUpRounds(): string[] {
       const textX = Math.max(at(ms), at(300)) + 10
       return [
         label(24, y + 14, `round ${i + 1}`, 'strong', 'start'),
-        label(24, y + 31, entries, 'small', 'start'),
+        remark(24, y + 31, entries),
         box(at(0), y, at(ms) - at(0), 36, isLast ? 'leader' : 'follower'),
         label(textX, y + 14, `${ms.toLocaleString('en-US')} ms`, '', 'start'),
-        label(textX, y + 31, isLast ? note : `meanwhile, ${note}`, 'small', 'start'),
+        remark(textX, y + 31, isLast ? note : `meanwhile, ${note}`),
       ]
     }),
     path(`M ${at(300)} 36 V 204`, 'mark'),
@@ -190,7 +195,7 @@ function removedLeader(): string[] {
     ],
   ] as const
   return [
-    ...[0, 1].map((id) => label(24, 69 + id * 46, `server ${id}`, 'small', 'start')),
+    ...[0, 1].map((id) => remark(24, 69 + id * 46, `server ${id}`)),
     ...steps.flatMap(([name, first, second, ...result], i) => {
       const x = 96 + i * 208
       return [
@@ -202,13 +207,7 @@ function removedLeader(): string[] {
         ),
       ]
     }),
-    label(
-      24,
-      210,
-      'Each entry shows its term on top. “−0” removes server 0.',
-      'small',
-      'start',
-    ),
+    remark(24, 210, 'Each entry shows its term on top. “−0” removes server 0.'),
   ]
 }
 
@@ -244,12 +243,10 @@ function jointConsensus(): string[] {
     label(524, 28, 'appended once C-old,new commits', 'small'),
     straightArrow(524, 35, 524, 58),
     ...columns,
-    label(
+    remark(
       24,
       260,
       'The latest configuration in a server’s log sets the majorities for its elections and commits.',
-      'small',
-      'start',
     ),
   ]
 }

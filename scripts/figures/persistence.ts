@@ -2,12 +2,12 @@
 import { crc32 } from 'node:zlib'
 import type { Figure } from './render.ts'
 import {
-  arrow,
   arrowhead,
   box,
   label,
   logCells,
   path,
+  remark,
   straightArrow,
   tile,
 } from './shapes.ts'
@@ -55,19 +55,14 @@ function persistBeforeReply(): string[] {
       box(stepX(i), 28, 144, 48, i === 2 ? 'leader' : 'box'),
       label(stepX(i) + 72, 57, name, i === 2 ? 'strong' : ''),
     ]),
-    ...[1, 2, 3].map((i) =>
-      arrow([
-        [stepX(i) - 30, 52],
-        [stepX(i) - 3, 52],
-      ]),
-    ),
+    ...[1, 2, 3].map((i) => straightArrow(stepX(i) - 30, 52, stepX(i) - 3, 52)),
     path('M 24 100 V 108 H 518 V 100', 'mark'),
     label(271, 134, 'A crash here may lose the change.', 'note'),
     label(271, 154, 'No reply was sent, so no promise is broken.', 'small'),
     path('M 534 100 V 108 H 696 V 100', 'wire'),
     label(615, 134, 'A crash here loses nothing:', 'small'),
     label(615, 154, 'the disk has the change.', 'small'),
-    label(24, 188, 'One turn of a follower’s event loop.', 'small', 'start'),
+    remark(24, 188, 'One turn of a follower’s event loop.'),
   ]
 }
 
@@ -115,20 +110,18 @@ function eventLoopTurns(): string[] {
     straightArrow(460, 170, 490, 96),
     label(464, 136, 'success', 'small', 'end'),
     straightArrow(606, 65, 640, 166),
-    label(636, 116, 'next', 'small', 'start'),
-    label(636, 132, 'heartbeat', 'small', 'start'),
+    remark(636, 116, 'next'),
+    remark(636, 132, 'heartbeat'),
     path('M 532 92 V 305 H 576', 'wire'),
     arrowhead(582, 305, 0),
     straightArrow(124, 315, 124, 96),
-    label(134, 270, 'commands', 'small', 'start'),
+    remark(134, 270, 'commands'),
   )
   out.push(
-    label(
+    remark(
       24,
       378,
       'Each box is one turn of an event loop and runs without interruption. “0 ms” is a timer.',
-      'small',
-      'start',
     ),
   )
   return out
@@ -166,16 +159,14 @@ function logRecords(): string[] {
     label(188, 36, 'synced', 'small'),
     label(377, 36, 'the record, as JSON', 'small'),
     label(559, 36, 'end', 'small'),
-    label(590, 70, 'term and vote', 'small', 'start'),
-    label(590, 114, 'entry 1', 'small', 'start'),
+    remark(590, 70, 'term and vote'),
+    remark(590, 114, 'entry 1'),
     path('M 382 128 L 376 140 L 388 150 L 376 162 L 382 178', 'mark'),
     label(400, 158, 'torn write: incomplete, so dropped', 'note', 'start'),
-    label(
+    remark(
       24,
       208,
       'If a complete record fails its checksum, the whole file is rejected.',
-      'small',
-      'start',
     ),
   )
   return out
@@ -194,18 +185,15 @@ function snapshot(): string[] {
   ]
   const [left, width] = [120, 76]
   const snapshotEnd = left + 5 * width
-  const out = [label(24, 36, 'index', 'small', 'start')]
+  const out = [remark(24, 36, 'index')]
   log.forEach((_, i) => {
     out.push(label(left + (i + 0.5) * width, 36, `${i + 1}`, 'small'))
   })
   out.push(label(24, 75, 'before', 'strong', 'start'))
   out.push(...logCells(left, 52, log, width))
   out.push(
-    arrow([
-      [left + 2.5 * width, 94],
-      [left + 2.5 * width, 126],
-    ]),
-    label(left + 2.5 * width + 12, 114, 'the state after entry 5', 'small', 'start'),
+    straightArrow(left + 2.5 * width, 94, left + 2.5 * width, 126),
+    remark(left + 2.5 * width + 12, 114, 'the state after entry 5'),
   )
   out.push(label(24, 158, 'after', 'strong', 'start'))
   out.push(box(left, 130, 5 * width - 6, 46, 'box'))
@@ -213,12 +201,10 @@ function snapshot(): string[] {
   out.push(label(left + 2.5 * width, 168, 'x=4  y=5', 'code'))
   out.push(...logCells(snapshotEnd, 135, log.slice(5), width))
   out.push(
-    label(
+    remark(
       24,
       212,
       'Five entries become two key-value pairs. Entries 6 and 7 keep their indexes.',
-      'small',
-      'start',
     ),
   )
   return out
@@ -234,14 +220,14 @@ function baseAndTail(): string[] {
   return [
     label(24, 40, 'follower', 'strong', 'start'),
     ...cells(20, 1, 4, 't1'),
-    label(left(5) + 12, 40, 'needs entry 5, which is gone', 'small', 'start'),
+    remark(left(5) + 12, 40, 'needs entry 5, which is gone'),
     box(14, 96, 692, 144, 'box'),
     label(24, 120, 'leader', 'strong', 'start'),
-    label(24, 144, 'snapshot', 'small', 'start'),
+    remark(24, 144, 'snapshot'),
     tile(left(1), 124, 11 * 42, 30, 'leader', 'covers entries 1 to 11'),
     straightArrow(left(5) - 21, 124, left(5) - 21, 53),
     label(left(5) - 10, 80, 'InstallSnapshot', 'code', 'start'),
-    label(24, 210, 'log', 'small', 'start'),
+    remark(24, 210, 'log'),
     tile(left(1), 190, 8 * 42, 30, 'none', 'discarded', 'small'),
     ...cells(190, 9, 9, 'none'),
     ...cells(190, 10, 14, 't1'),
@@ -253,6 +239,6 @@ function baseAndTail(): string[] {
     label(left(11) + 10, 274, 'AppendEntries, from entry 11', 'code', 'end'),
     label(24, 318, 'follower', 'strong', 'start'),
     ...cells(298, 1, 10, 't1'),
-    label(left(11) + 12, 318, 'needs entry 11', 'small', 'start'),
+    remark(left(11) + 12, 318, 'needs entry 11'),
   ]
 }

@@ -1,6 +1,15 @@
 /** Figures on log replication and the commit rules. */
 import type { Figure } from './render.ts'
-import { arrow, box, circle, label, logCells, path, tile } from './shapes.ts'
+import {
+  box,
+  circle,
+  label,
+  logCells,
+  path,
+  remark,
+  straightArrow,
+  tile,
+} from './shapes.ts'
 
 export const REPLICATION_FIGURES: readonly Figure[] = [
   {
@@ -49,43 +58,25 @@ export const REPLICATION_FIGURES: readonly Figure[] = [
 
 function replicatedLogs(): string[] {
   const out: string[] = []
-  const rows: [string, [number, string][]][] = [
-    [
-      'leader of term 3',
-      [
-        [1, 'x=3'],
-        [1, 'y=1'],
-        [1, 'y=9'],
-        [2, 'x=2'],
-        [3, 'x=0'],
-        [3, 'y=7'],
-      ],
-    ],
-    [
-      'follower',
-      [
-        [1, 'x=3'],
-        [1, 'y=1'],
-        [1, 'y=9'],
-        [2, 'x=2'],
-        [3, 'x=0'],
-      ],
-    ],
-    [
-      'lagging follower',
-      [
-        [1, 'x=3'],
-        [1, 'y=1'],
-        [1, 'y=9'],
-      ],
-    ],
+  const log: [number, string][] = [
+    [1, 'x=3'],
+    [1, 'y=1'],
+    [1, 'y=9'],
+    [2, 'x=2'],
+    [3, 'x=0'],
+    [3, 'y=7'],
   ]
+  const rows = [
+    ['leader of term 3', 6],
+    ['follower', 5],
+    ['lagging follower', 3],
+  ] as const
   for (let i = 1; i <= 6; i += 1)
     out.push(label(196 + (i - 1) * 60, 44, `${i}`, 'small'))
-  out.push(label(24, 44, 'index', 'small', 'start'))
-  rows.forEach(([name, entries], i) => {
-    out.push(label(24, 83 + i * 62, name, 'small', 'start'))
-    out.push(...logCells(168, 60 + i * 62, entries, 60))
+  out.push(remark(24, 44, 'index'))
+  rows.forEach(([name, length], i) => {
+    out.push(remark(24, 83 + i * 62, name))
+    out.push(...logCells(168, 60 + i * 62, log.slice(0, length), 60))
   })
   out.push(path('M 466 52 V 238', 'mark'), label(466, 256, 'commitIndex = 5', 'note'))
   out.push(label(466, 272, 'on two of three, in the leader’s term', 'note'))
@@ -123,7 +114,7 @@ function figure8(): string[] {
     ['e', 0, [[1, 2, 4], [1, 2, 4], [1, 2, 4], [1], [1, 3]]],
   ]
   for (let server = 0; server < 5; server += 1) {
-    out.push(label(24, 75 + server * 40, `server ${server}`, 'small', 'start'))
+    out.push(remark(24, 75 + server * 40, `server ${server}`))
   }
   steps.forEach(([name, leader, servers], i) => {
     const x = 96 + i * 124
@@ -143,21 +134,17 @@ function figure8(): string[] {
     })
   })
   out.push(
-    label(
+    remark(
       24,
       286,
       'Entries show their term; the leader is outlined. In c, the term 2 entry is on a majority.',
-      'small',
-      'start',
     ),
   )
   out.push(
-    label(
+    remark(
       24,
       306,
       'In d it is overwritten anyway. In e it is safe, because an entry from the leader’s own term 4 follows it.',
-      'small',
-      'start',
     ),
   )
   return out
@@ -179,7 +166,7 @@ function electionRestriction(): string[] {
   ]
   votes.forEach(([voteForFour, voteForOne], server) => {
     const y = 48 + server * 40
-    out.push(label(24, y + 19, `server ${server}`, 'small', 'start'))
+    out.push(remark(24, y + 19, `server ${server}`))
     const log = server < 3 ? [1, 1, 2] : [1, 1]
     log.forEach((term, i) => {
       out.push(box(110 + i * 40, y, 40, 28, `t${term}`))
@@ -208,9 +195,7 @@ function commitWithCurrentTerm(): string[] {
     [2, [[x1], [x1], [x1]], 'server 2 leads term 2:', 'commitIndex stays 0'],
     [2, [[x1, y1], [x1], [x1, y1]], 'it appends y=1:', 'commitIndex is 2'],
   ]
-  const out = [0, 1, 2].map((id) =>
-    label(24, 67 + id * 48, `server ${id}`, 'small', 'start'),
-  )
+  const out = [0, 1, 2].map((id) => remark(24, 67 + id * 48, `server ${id}`))
   moments.forEach(([leader, logs, first, second], i) => {
     const x = 116 + i * 204
     out.push(label(x + 56, 28, `${i + 1}`, 'strong'))
@@ -241,13 +226,7 @@ function conflictBacktracking(): string[] {
   out.push(label(24, 124, 'follower', 'strong', 'start'), ...drawRow(102, followerLog))
   const drawProbe = (from: number, y: number, text: string, note: string) => {
     const x = 125 + from * 50
-    out.push(
-      arrow([
-        [x, y],
-        [x, 140],
-      ]),
-      label(24, y + 4, text, 'small', 'start'),
-    )
+    out.push(straightArrow(x, y, x, 140), remark(24, y + 4, text))
     out.push(
       label(x + (from > 7 ? -10 : 10), y + 4, note, 'small', from > 7 ? 'end' : 'start'),
     )
@@ -262,12 +241,10 @@ function conflictBacktracking(): string[] {
     'both have term 1 here: the leader sends entries 4 to 10',
   )
   out.push(
-    label(
+    remark(
       24,
       302,
       'Skipping two conflicting terms takes three messages. Backing up one entry at a time would take eight.',
-      'small',
-      'start',
     ),
   )
   return out
@@ -303,12 +280,9 @@ function lostEntry(): string[] {
       circle(36, y + 8, 13, 'box'),
       label(36, y + 13, `${i + 1}`, 'strong'),
       label(60, y + 4, name, 'strong', 'start'),
-      label(60, y + 23, detail, 'small', 'start'),
+      remark(60, y + 23, detail),
       label((leaderX + followerX) / 2, y - 8, request, 'code'),
-      arrow([
-        [leaderX + 3, y],
-        [end, y],
-      ]),
+      straightArrow(leaderX + 3, y, end, y),
     )
     if (reply === null) {
       out.push(path(`M ${end + 5} ${y - 7} l 14 14 m 0 -14 l -14 14`, 'mark'))
@@ -317,11 +291,8 @@ function lostEntry(): string[] {
     }
     out.push(
       label((leaderX + followerX) / 2, y + 21, reply, reply === 'no' ? 'note' : 'small'),
-      arrow([
-        [followerX - 3, y + 28],
-        [leaderX + 3, y + 28],
-      ]),
-      label(followerX + 16, y + 4, followerState, 'small', 'start'),
+      straightArrow(followerX - 3, y + 28, leaderX + 3, y + 28),
+      remark(followerX + 16, y + 4, followerState),
     )
   })
   return out
@@ -351,18 +322,12 @@ function backingUp(): string[] {
     ]
   })
   return [
-    label(24, 30, 'index', 'small', 'start'),
+    remark(24, 30, 'index'),
     ...followerLog.map((_, i) => label(138 + i * 44, 30, `${i + 1}`, 'small')),
     ...row(40, 'leader', leaderLog),
-    label(356, 62, 'Each entry shows its term.', 'small', 'start'),
+    remark(356, 62, 'Each entry shows its term.'),
     ...attempts,
     ...row(276, 'repaired', leaderLog),
-    label(
-      356,
-      298,
-      'The leader’s entries replace everything after entry 2.',
-      'small',
-      'start',
-    ),
+    remark(356, 298, 'The leader’s entries replace everything after entry 2.'),
   ]
 }

@@ -54,6 +54,11 @@ export function label(
   return `<text${classAttr} x="${x}" y="${y}" text-anchor="${anchor}">${escaped}</text>`
 }
 
+/** Small text that starts at `x`. */
+export function remark(x: number, y: number, text: string): string {
+  return label(x, y, text, 'small', 'start')
+}
+
 export function path(d: string, kind: string): string {
   return `<path class="${kind}" d="${d}"/>`
 }

@@ -1,6 +1,6 @@
 /** Draws a problem as a stack of rows, and describes the same rows in words. */
 import type { Figure } from '../render.ts'
-import { box, label, path, tile } from '../shapes.ts'
+import { box, label, path, remark, tile } from '../shapes.ts'
 import type { Entry, Operation } from './data.ts'
 
 export type Row =
@@ -56,7 +56,7 @@ function drawRow(row: Row, y: number): [height: number, shapes: string[]] {
   return [
     lines.length * LINE_HEIGHT + 6,
     [
-      label(LEFT, y + 16, row.name, 'small', 'start'),
+      remark(LEFT, y + 16, row.name),
       ...lines.map((line, i) => label(x, y + 16 + i * LINE_HEIGHT, line, '', 'start')),
     ],
   ]
@@ -73,7 +73,7 @@ function indexes(y: number, rows: readonly Row[]): string[] {
   const length = Math.max(...logs.map(({ log }) => log.length))
   const width = cellWidth(logs[0])
   return [
-    label(LEFT, y + 13, 'index', 'small', 'start'),
+    remark(LEFT, y + 13, 'index'),
     ...Array.from({ length }, (_, i) =>
       label(INDENT + (i + 0.5) * width, y + 13, `${i + 1}`, 'small'),
     ),
@@ -97,11 +97,8 @@ function drawLog(row: LogRow, y: number): [number, string[]] {
   })
   if (base > 0)
     cells.push(tile(INDENT, y, base * width, height, 'none', 'discarded', 'small'))
-  if (note) cells.push(label(INDENT, y + height + 15, note, 'small', 'start'))
-  return [
-    height + (note ? 26 : 6),
-    [label(LEFT, y + height / 2 + 4, name, 'small', 'start'), ...cells],
-  ]
+  if (note) cells.push(remark(INDENT, y + height + 15, note))
+  return [height + (note ? 26 : 6), [remark(LEFT, y + height / 2 + 4, name), ...cells]]
 }
 
 /** One lane per client. Time runs from 0 to 10. */
@@ -109,7 +106,7 @@ function drawHistory(history: readonly Operation[], top: number): [number, strin
   const at = (time: number) => Math.round(INDENT + time * 31.5)
   const clients = [...new Set(history.map(({ client }) => client))].sort()
   const lanes = clients.flatMap((client) => [
-    label(LEFT, top + client * 32 + 17, `client ${client}`, 'small', 'start'),
+    remark(LEFT, top + client * 32 + 17, `client ${client}`),
     path(`M ${at(0)} ${top + client * 32 + 13} H ${at(10)}`, 'none'),
   ])
   const bars = history.map((operation) => {
