@@ -3,22 +3,23 @@
  * three tests, draws two histories, and kills the leader of a live cluster. It writes a
  * light and a dark version of each image to docs/public/shots.
  */
+
 import { mkdirSync, readdirSync, statSync } from 'node:fs'
-import { dirname, join, resolve } from 'node:path'
+import { join } from 'node:path'
 import { createInterface } from 'node:readline'
-import { fileURLToPath, pathToFileURL } from 'node:url'
-import { execa } from 'execa'
+import { pathToFileURL } from 'node:url'
+import { execa, execaNode } from 'execa'
 import type { Browser, Page } from 'playwright-core'
 import { createTempDir } from '../../base/cli/cleanup.ts'
 import { createProgram } from '../../base/cli/command.ts'
 import { runMain, UsageError } from '../../base/cli/exit.ts'
 import { printLine } from '../../base/cli/print.ts'
+import { ROOT } from '../../base/cli/root.ts'
 import { slugify } from '../../inspect/timeline/write/file-names.ts'
 import { requireBrowser } from '../browser/find.ts'
 import { launchBrowser } from '../browser/launch.ts'
 
-const root = resolve(dirname(fileURLToPath(import.meta.url)), '../../../..')
-const outputDir = join(root, 'docs/public/shots')
+const outputDir = join(ROOT, 'docs/public/shots')
 /** Time for the selected event's raw line to be decompressed and shown. */
 const SETTLE_MS = 300
 /** Time for the cluster page to catch up with the latest events. */
@@ -32,13 +33,11 @@ const SCALE = 2
 interface Screenshot {
   readonly name: string
   readonly width?: number
-  /** The height of the captured area, and that of the browser window. */
   readonly height: number
-  readonly windowHeight: number
   /** Produces the run, which stops when the signal aborts. @returns the page's URL. */
   readonly write: (directory: string, signal: AbortSignal) => Promise<string>
   /** Puts the page into the state to capture. */
-  readonly pose: (page: Page) => Promise<void>
+  readonly pose?: (page: Page) => Promise<void>
 }
 
 const SCREENSHOTS: readonly Screenshot[] = [
@@ -46,7 +45,6 @@ const SCREENSHOTS: readonly Screenshot[] = [
     name: 'election',
     width: TIMELINE_WIDTH,
     height: 800,
-    windowHeight: 800,
     write: () =>
       writeTestTimeline('part1', 'a follower that comes back forces a new election'),
     pose: async (page) => {
@@ -59,7 +57,6 @@ const SCREENSHOTS: readonly Screenshot[] = [
     name: 'partition-heals',
     width: TIMELINE_WIDTH,
     height: 820,
-    windowHeight: 820,
     write: () =>
       writeTestTimeline(
         'part3',
@@ -71,22 +68,17 @@ const SCREENSHOTS: readonly Screenshot[] = [
     name: 'lost-entry',
     width: TIMELINE_WIDTH,
     height: 800,
-    windowHeight: 800,
     write: writeBugTimeline,
-    pose: async () => {},
   },
   ...['fresh', 'stale'].map((name) => ({
     name: `${name}-history`,
     height: 590,
-    windowHeight: 590,
     write: (directory: string) => writeHistoryDiagram(directory, name),
-    pose: async () => {},
   })),
   {
     name: 'cluster',
     width: 1280,
     height: 850,
-    windowHeight: 850,
     write: startCluster,
     pose: killLeader,
   },
@@ -94,11 +86,14 @@ const SCREENSHOTS: readonly Screenshot[] = [
 
 const SCREENSHOT_NAMES = SCREENSHOTS.map(({ name }) => name)
 
+/** Runs one of the commands in tools/src, given its path from the root. */
+const runTool = execaNode({ cwd: ROOT, nodeOptions: ['--import', 'tsx'], ipc: false })
+
 /** @param test its whole name. */
 async function writeTestTimeline(part: string, test: string): Promise<string> {
   const args = ['dotest', part, test, '--seed', '1', '--no-open']
-  await execa(process.execPath, args, { cwd: root })
-  const page = join(root, 'timelines', part, 'seed-1', `${slugify(test)}.html`)
+  await execa(process.execPath, args, { cwd: ROOT })
+  const page = join(ROOT, 'timelines', part, 'seed-1', `${slugify(test)}.html`)
   return pathToFileURL(page).href
 }
 
@@ -107,9 +102,8 @@ async function writeTestTimeline(part: string, test: string): Promise<string> {
  */
 async function writeBugTimeline(directory: string): Promise<string> {
   const outDir = join(directory, 'gallery')
-  const program = join(root, 'tools/src/sim/gallery/cli.ts')
-  const args = ['--import', 'tsx', program, 'run', 'figure-8', '--no-open']
-  await execa(process.execPath, [...args, '--out-dir', outDir], { cwd: root })
+  const args = ['run', 'figure-8', '--no-open', '--out-dir', outDir]
+  await runTool('tools/src/sim/gallery/cli.ts', args)
   const page = readdirSync(outDir).find((name) => name.endsWith('.html'))
   if (page === undefined)
     throw new Error('the gallery run did not find the figure-8 bug')
@@ -118,22 +112,18 @@ async function writeBugTimeline(directory: string): Promise<string> {
 
 /** Draws one of the two example histories from part 4. */
 async function writeHistoryDiagram(directory: string, name: string): Promise<string> {
-  const file = join(root, 'part4/histories', `${name}.ndjson`)
-  const command = join(root, 'tools/src/inspect/linearizable/cli.ts')
-  const args = ['--import', 'tsx', command, file, '--open', '--out-dir', directory]
+  const file = join(ROOT, 'part4/histories', `${name}.ndjson`)
+  const args = [file, '--open', '--out-dir', directory]
   // One history is deliberately not linearizable, so ignore the exit code.
-  await execa(process.execPath, args, { reject: false, env: { CI: '1' } })
+  const options = { reject: false, env: { CI: '1' } }
+  await runTool('tools/src/inspect/linearizable/cli.ts', args, options)
   return pathToFileURL(join(directory, `${name}-history.html`)).href
 }
 
 async function startCluster(directory: string, signal: AbortSignal): Promise<string> {
-  const command = join(root, 'tools/src/live/cluster/cli.ts')
-  const args = ['--import', 'tsx', command, '--json', '--data', directory]
-  const cluster = execa(process.execPath, args, {
-    cwd: root,
-    reject: false,
-    cancelSignal: signal,
-  })
+  const args = ['--json', '--data', directory]
+  const options = { reject: false, cancelSignal: signal }
+  const cluster = runTool('tools/src/live/cluster/cli.ts', args, options)
   for await (const line of createInterface({ input: cluster.stdout })) {
     const { event, page } = JSON.parse(line)
     if (event === 'ready') return page
@@ -163,19 +153,19 @@ async function put(page: Page, color: string): Promise<void> {
 }
 
 async function capture(browser: Browser, shot: Screenshot): Promise<void> {
-  const { name, width = WIDTH, height, windowHeight, write, pose } = shot
+  const { name, width = WIDTH, height, write, pose } = shot
   const directory = createTempDir('screenshots-')
   const controller = new AbortController()
   const url = await write(directory, controller.signal)
   for (const colorScheme of ['light', 'dark'] as const) {
     const page = await browser.newPage({
-      viewport: { width, height: windowHeight },
+      viewport: { width, height },
       deviceScaleFactor: SCALE,
       colorScheme,
     })
     await page.goto(url)
     await page.waitForSelector('body[data-ready]')
-    await pose(page)
+    await pose?.(page)
     // A link back to the index is useless in a screenshot.
     await page.evaluate("document.querySelector('.banner > a')?.remove()")
     await page.waitForTimeout(SETTLE_MS)
