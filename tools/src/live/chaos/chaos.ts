@@ -18,6 +18,7 @@ import type { PortOptions } from '../processes/port-options.ts'
 import type { ServerProgram } from '../processes/program.ts'
 import { loadClients } from '../processes/recorded-client.ts'
 import { withDescription } from './faults.ts'
+import { writeNdjson } from './output.ts'
 import { type RoundResult, runRound } from './round.ts'
 import { failureLine } from './round-failure.ts'
 import {
@@ -107,26 +108,19 @@ export class ChaosRun {
   }
 
   private get rerunCommand(): string {
-    const {
-      minutes,
-      seed,
-      servers,
-      clients,
-      mistake: bugName,
-      electionTimeout,
-    } = this.options
-    const { raftPort, httpPort } = this.options
-    const network = this.namespaces ? 'namespaces' : 'relays'
-    const options = [`--minutes ${minutes}`, `--seed ${seed}`, `--servers ${servers}`]
-    options.push(
-      `--clients ${clients}`,
-      `--network ${network}`,
-      ...(raftPort ? [`--raft-port ${raftPort}`] : []),
-      ...(httpPort ? [`--http-port ${httpPort}`] : []),
-      ...(bugName ? [`--mistake ${bugName}`] : []),
-      ...(electionTimeout ? [`--election-timeout ${electionTimeout}`] : []),
-    )
-    return `npm run chaos -- ${this.program.part} ${options.join(' ')}`
+    const { options } = this
+    const flags = Object.entries({
+      minutes: options.minutes,
+      seed: options.seed,
+      servers: options.servers,
+      clients: options.clients,
+      network: this.namespaces ? 'namespaces' : 'relays',
+      'raft-port': options.raftPort,
+      'http-port': options.httpPort,
+      mistake: options.mistake || undefined,
+      'election-timeout': options.electionTimeout,
+    }).flatMap(([name, value]) => (value === undefined ? [] : `--${name} ${value}`))
+    return `npm run chaos -- ${this.program.part} ${flags.join(' ')}`
   }
 
   private async runRounds(cluster: Cluster): Promise<number> {
@@ -207,11 +201,9 @@ export class ChaosRun {
     const { folder, options } = this
     const name = `round-${round.number}`
     const historyFile = join(folder, `${name}-history.ndjson`)
-    await this.writeOutput(`${name}-history.ndjson`, toNdjson(round.rows))
-    await this.writeOutput(
-      `${name}-faults.ndjson`,
-      toNdjson(round.faults.map(withDescription)),
-    )
+    await writeNdjson(historyFile, round.rows)
+    const faults = round.faults.map(withDescription)
+    await writeNdjson(join(folder, `${name}-faults.ndjson`), faults)
     const { found, problem } = round
     const problems = [...new Set([...this.crashes, ...(problem ? [problem] : [])])]
     if (found.verdict === 'unknown')
@@ -269,8 +261,4 @@ export class ChaosRun {
   private async writeOutput(name: string, text: string): Promise<void> {
     await writeFileAtomic(join(this.folder, name), [text])
   }
-}
-
-function toNdjson(rows: readonly object[]): string {
-  return rows.map((row) => `${JSON.stringify(row)}\n`).join('')
 }

@@ -1,5 +1,5 @@
 /** Jepsen-style testing: injects faults into real servers and checks linearizability. */
-import { mkdirSync } from 'node:fs'
+
 import { join } from 'node:path'
 import { InvalidArgumentError, Option } from 'commander'
 import { createTempDir } from '../../base/cli/cleanup.ts'
@@ -10,12 +10,14 @@ import { type ShardOptions, withShardOptions } from '../../base/cli/shard.ts'
 import { Namespaces } from '../processes/namespaces.ts'
 import { checkPorts, parsePort } from '../processes/port-options.ts'
 import { findServerProgram, programWithBug } from '../processes/program.ts'
+import { parseTimeoutRange } from '../processes/timeout-option.ts'
 import {
   namespaceTempDir,
   rerunInNamespaces,
   whyNoNamespaces,
 } from '../processes/unshare.ts'
 import type { ChaosOptions } from './chaos.ts'
+import { createNumberedFolder } from './output.ts'
 import { mergeShardResults, optionsForShard, saveShardResult } from './shards.ts'
 
 interface Options extends ChaosOptions, ShardOptions {
@@ -97,9 +99,9 @@ async function main(): Promise<number> {
   const serverProgram = options.mistake
     ? programWithBug(options.mistake, part, sandboxDir ?? createTempDir('raft-chaos-'))
     : part
-  const failureDir = createNewFolder(
-    join(options.outDir, `${part.part}-seed-${options.seed}`),
-  )
+  const name = join(options.outDir, `${part.part}-seed-${options.seed}`)
+  // An earlier failure may never happen again, so keep it.
+  const failureDir = createNumberedFolder((n) => (n === 1 ? name : `${name}-run-${n}`))
   const ids = Array.from({ length: options.servers }, (_, id) => id)
   const namespaces = sandboxDir === null ? null : new Namespaces(ids)
   if (namespaces?.hasClocks === false) {
@@ -118,15 +120,6 @@ async function main(): Promise<number> {
   return exitCode
 }
 
-/** Numbers the name if it's taken: an earlier failure may never happen again. */
-function createNewFolder(name: string): string {
-  for (let number = 1; ; number += 1) {
-    const folder = number === 1 ? name : `${name}-run-${number}`
-    const isNew = mkdirSync(folder, { recursive: true }) !== undefined
-    if (isNew) return folder
-  }
-}
-
 /** @throws UsageError if namespaces were requested but are unavailable. */
 function shouldUseNamespaces({ network }: Options): boolean {
   if (network === 'relays') return false
@@ -135,12 +128,6 @@ function shouldUseNamespaces({ network }: Options): boolean {
   if (network) throw new UsageError(`namespaces are not available: ${reason}`)
   printError(`Using relays because network namespaces are unavailable: ${reason}.`)
   return false
-}
-
-function parseTimeoutRange(text: string): string {
-  const [, from, to] = /^(\d{1,6})-(\d{1,6})$/.exec(text) ?? []
-  if (Number(from) <= Number(to)) return text
-  throw new InvalidArgumentError('It must be a range in milliseconds, like 150-300.')
 }
 
 function parseMinutes(text: string): number {

@@ -1,4 +1,5 @@
 /** Writes what must outlive a cluster's temporary directory. Other clusters may save too. */
+
 import { cpSync, mkdirSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { writeFileAtomic } from '../../base/cli/atomic-write.ts'
@@ -6,6 +7,7 @@ import { checkLinearizability } from '../../inspect/histories/check.ts'
 import { type HistoryRow, historyFromRows } from '../../inspect/histories/rows.ts'
 import { HistoryPages } from '../../inspect/timeline/history-pages.ts'
 import { writeTimelines } from '../../inspect/timeline/index.ts'
+import { createNumberedFolder, writeNdjson } from '../chaos/output.ts'
 import type { RoundResult } from '../chaos/round.ts'
 import type { Cluster } from '../processes/cluster.ts'
 import type { RotatingLog } from '../processes/rotating-log.ts'
@@ -24,7 +26,8 @@ interface Run {
 
 /** Saves the test log, timeline, history and history diagram in a new directory. */
 export async function saveRun(saveDir: string, run: Run): Promise<SavedRun> {
-  const outDir = createRunDir(saveDir)
+  mkdirSync(saveDir, { recursive: true })
+  const outDir = createNumberedFolder((number) => join(saveDir, `saved-${number}`))
   const file = join(outDir, 'test-log.ndjson')
   await writeFileAtomic(file, logSoFar(run))
   const { pages } = await writeTimelines({ inputs: [file], outDir })
@@ -39,7 +42,7 @@ export async function saveRound(
   name: string,
   { rows, history, found }: RoundResult,
 ): Promise<string> {
-  await writeFileAtomic(join(saveDir, `${name}.ndjson`), toNdjson(rows))
+  await writeNdjson(join(saveDir, `${name}.ndjson`), rows)
   return new HistoryPages(saveDir).draw(name, { history, model: 'kv', found })
 }
 
@@ -52,16 +55,6 @@ export function saveOutput(saveDir: string, file: string): string {
     return copy
   } catch {
     return file
-  }
-}
-
-/** Takes the first name that no other run has, even one that is saving right now. */
-function createRunDir(parent: string): string {
-  mkdirSync(parent, { recursive: true })
-  for (let number = 1; ; number += 1) {
-    const folder = join(parent, `saved-${number}`)
-    // This returns nothing if the directory exists.
-    if (mkdirSync(folder, { recursive: true })) return folder
   }
 }
 
@@ -78,14 +71,10 @@ async function saveHistory(
   rows: readonly HistoryRow[],
 ): Promise<string | null> {
   if (rows.length === 0) return null
-  await writeFileAtomic(join(outDir, 'history.ndjson'), toNdjson(rows))
+  await writeNdjson(join(outDir, 'history.ndjson'), rows)
   const history = historyFromRows(rows)
   const limits = { deadline: performance.now() + CHECK_TIMEOUT_MS, maxSteps: MAX_STEPS }
   const found = checkLinearizability(history, { model: 'kv', split: true, limits })
   const checked = { history, model: 'kv', found } as const
   return basename(await new HistoryPages(outDir).draw('console', checked))
-}
-
-function toNdjson(rows: readonly object[]): string[] {
-  return rows.map((row) => `${JSON.stringify(row)}\n`)
 }

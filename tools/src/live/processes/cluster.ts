@@ -148,23 +148,14 @@ export class Cluster implements ClusterHandle {
     if (this.processState(id) !== 'down') return
     this.bugs.delete(id)
     const isFirstLaunch = !this.incarnations.has(id)
-    // Namespace addresses aren't loopback, but they never leave this machine.
-    const { serveArgs = [] } = this.options
-    const settingArgs = [
-      ...serveArgs,
-      '--data',
-      this.dataDir(id),
-      ...(this.namespaces ? ['--insecure'] : []),
-    ]
-    const identityArgs = [
-      'serve',
-      '--id',
-      `${id}`,
+    const { program, serveArgs = [] } = this.options
+    const argv = serverCommandLine(program, [
+      ...['serve', '--id', `${id}`],
       ...this.addressBook.clusterFlags(id, this.ids),
-    ]
-    const argv = serverCommandLine(this.options.program, [
-      ...identityArgs,
-      ...settingArgs,
+      ...serveArgs,
+      ...['--data', this.dataDir(id)],
+      // Namespace addresses aren't loopback, but they never leave this machine.
+      ...(this.namespaces ? ['--insecure'] : []),
     ])
     this.namespaces?.setClock(id, 0)
     const command = this.namespaces?.wrapCommand(id, argv) ?? argv

@@ -78,7 +78,6 @@ interface SimulatorModule {
 export interface PartClients {
   readonly client: ClientModule
   readonly transport: TransportModule
-  readonly clock: object
   readonly recorder: RecorderModule
   /** Generates a random operation for the workload. */
   readonly randomOperation: SimulatorModule['part']['clients']['draw']
@@ -94,16 +93,8 @@ export async function loadClients({ folder }: ServerProgram): Promise<PartClient
   )) as TransportModule
   const recorder = (await importFile(RECORDER_FILE)) as RecorderModule
   const { part } = (await importFile('test/lab.ts')) as SimulatorModule
-  const { draw } = part.clients
   const hasMembers = part.members !== undefined
-  return {
-    client,
-    transport,
-    clock: transport.realClock,
-    recorder,
-    randomOperation: draw,
-    hasMembers,
-  }
+  return { client, transport, recorder, randomOperation: part.clients.draw, hasMembers }
 }
 
 export interface RecordedClientOptions {
@@ -197,7 +188,7 @@ export class RecordedClient {
     return new clients.client.KeyValueClient({
       servers: [...addresses.slice(firstIndex), ...addresses.slice(0, firstIndex)],
       transport: this.transport,
-      clock: clients.clock,
+      clock: clients.transport.realClock,
       random,
       timeoutMs,
     })

@@ -1,0 +1,8 @@
+import { InvalidArgumentError } from 'commander'
+
+/** Checks an --election-timeout that is passed through to the servers. */
+export function parseTimeoutRange(text: string): string {
+  const [, min, max] = /^(\d{1,6})-(\d{1,6})$/.exec(text) ?? []
+  if (Number(min) > 0 && Number(min) <= Number(max)) return text
+  throw new InvalidArgumentError('It must be a range in milliseconds, like 150-300.')
+}
