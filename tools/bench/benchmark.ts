@@ -2,7 +2,7 @@
 import type { ChildProcess } from 'node:child_process'
 import { subscribe } from 'node:diagnostics_channel'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { Command } from 'commander'
+import { type Command, Option } from 'commander'
 import { ServerProcessError } from '../../part3/test/support/process-cluster.ts'
 import { onExit, redirectTempDir } from '../src/base/cli/cleanup.ts'
 import { integerOption } from '../src/base/cli/command.ts'
@@ -24,7 +24,7 @@ export type OnStep = (label: string, steps?: number) => void
 interface Benchmark<Options, Results> {
   /** Describes the method and gives examples. */
   readonly help: string
-  readonly options: (command: Command) => Command
+  readonly options: readonly Option[]
   readonly steps: (options: Options) => number
   readonly measure: (options: Options, onStep: OnStep) => Promise<Results>
   readonly describe: (results: Results, options: Options) => string
@@ -58,7 +58,8 @@ export function benchmark<Options, Results>({
     )
   }
   return async (command, args) => {
-    options(command)
+    for (const option of options) command.addOption(option)
+    command
       .option('--json', 'print JSON instead of a table', false)
       .addHelpText('after', `${help}\n${EXIT_CODES}`)
       .action(run)
@@ -91,14 +92,17 @@ function cleanUpOnExit(): void {
   })
 }
 
-export const parsePositiveInt = integerOption(1)
+export function countOption(flags: string, help: string, value?: number, min = 1) {
+  return new Option(flags, help).argParser(integerOption(min)).default(value)
+}
 
-/** Parses an option that takes several numbers. The first replaces the defaults. */
-export function numberListParser(defaults: readonly number[]) {
-  return (text: string, previous: readonly number[]): readonly number[] => {
-    const number = parsePositiveInt(text)
-    return previous === defaults ? [number] : [...previous, number]
+/** An option that takes several counts. The first replaces the defaults. */
+export function countsOption(flags: string, help: string, defaults: readonly number[]) {
+  const add = (text: string, previous: readonly number[]) => {
+    const count = integerOption(1)(text)
+    return previous === defaults ? [count] : [...previous, count]
   }
+  return new Option(flags, help).argParser(add).default(defaults)
 }
 
 /** Polls until the result isn't null. @throws BenchError after `forMs`. */

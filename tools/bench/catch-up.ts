@@ -85,14 +85,8 @@ export async function measureCatchUpUnderLoad(
   }))
   const load = await backgroundLoad.until(Promise.all([caughtUp, sleep(LOAD_MS)]))
   /** How far the term advanced. */
-  const termChanges = (await cluster.term()) - term
-  return {
-    bytesPerSecond,
-    ...(await caughtUp),
-    depositions: termChanges,
-    loadBefore,
-    load,
-  }
+  const depositions = (await cluster.term()) - term
+  return { bytesPerSecond, ...(await caughtUp), depositions, loadBefore, load }
 }
 
 /** An open-loop load: commands go out on schedule, however slow earlier ones are. */
@@ -123,23 +117,23 @@ function startLoad({ commit }: CatchUpCluster) {
   }
 }
 
-/** @param heading the titles of the leading columns, which the caller fills. */
-export function formatLoadTable(
-  heading: readonly string[],
-  rows: readonly (readonly [cells: readonly string[], result: CatchUpResult])[],
+/** @param leadingColumns say which case each row is, as in `formatColumns`. */
+export function formatLoadTable<Row extends CatchUpResult>(
+  rows: readonly Row[],
+  leadingColumns: Readonly<Record<string, (row: Row) => string>>,
 ): string {
   return [
     `Background load of ${1000 / INTERVAL_MS} commands/s (in parentheses: before throttling):`,
     '',
     formatTable([
-      [...heading, 'committed', 'p50', '', 'p99', ''],
-      ...rows.map(([cells, { load, loadBefore }]) => [
-        ...cells,
-        `${load.committed} of ${load.submitted}`,
-        formatMs(load.p50Ms),
-        `(${formatMs(loadBefore.p50Ms)})`,
-        formatMs(load.p99Ms),
-        `(${formatMs(loadBefore.p99Ms)})`,
+      [...Object.keys(leadingColumns), 'committed', 'p50', '', 'p99', ''],
+      ...rows.map((row) => [
+        ...Object.values(leadingColumns).map((cell) => cell(row)),
+        `${row.load.committed} of ${row.load.submitted}`,
+        formatMs(row.load.p50Ms),
+        `(${formatMs(row.loadBefore.p50Ms)})`,
+        formatMs(row.load.p99Ms),
+        `(${formatMs(row.loadBefore.p99Ms)})`,
       ]),
     ]),
   ].join('\n')

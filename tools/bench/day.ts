@@ -4,10 +4,10 @@
  * Measures resource growth, and latency before, during and after the restart.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { InvalidArgumentError } from 'commander'
+import { InvalidArgumentError, Option } from 'commander'
 import { writeFileAtomic } from '../src/base/cli/atomic-write.ts'
 import { findServerProgram } from '../src/live/processes/program.ts'
-import { benchmark, type OnStep, parsePositiveInt } from './benchmark.ts'
+import { benchmark, countOption, type OnStep } from './benchmark.ts'
 import { type BenchChild, startChild } from './children.ts'
 import { type KvCluster, scrapeMetrics, startPart } from './clusters.ts'
 import type { SoakConfig, SoakReport } from './day-load.ts'
@@ -57,11 +57,15 @@ Examples:
   npm run bench -- day
   npm run bench -- day --minutes 2
   npm run bench -- day --share 0.8 --plot day.svg`,
-  options: (command) =>
-    command
-      .option('--minutes <n>', 'how long to run', parsePositiveInt, 30)
-      .option('--share <x>', 'load, as a fraction of the peak', parseFraction, 0.5)
-      .option('--plot <file>', 'where to write the plot', 'timelines/bench-day.svg'),
+  options: [
+    countOption('--minutes <n>', 'how long to run', 30),
+    new Option('--share <x>', 'load, as a fraction of the peak')
+      .argParser(parseFraction)
+      .default(0.5),
+    new Option('--plot <file>', 'where to write the plot').default(
+      'timelines/bench-day.svg',
+    ),
+  ],
   steps: ({ minutes }) => 60 * minutes + CALIBRATION_MS / 1000,
   async measure({ minutes, share: loadFraction, plot }: Options, onStep: OnStep) {
     const { part } = findServerProgram(undefined)

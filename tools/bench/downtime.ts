@@ -2,9 +2,11 @@
  * Measures failover time after the leader is killed, for the last part and for a real
  * etcd with the same timeouts.
  */
+
 import { setTimeout as sleep } from 'node:timers/promises'
+import { Option } from 'commander'
 import { findServerProgram } from '../src/live/processes/program.ts'
-import { benchmark, type OnStep, parsePositiveInt } from './benchmark.ts'
+import { benchmark, countOption, type OnStep } from './benchmark.ts'
 import { type KvCluster, startPart } from './clusters.ts'
 import { etcdVersion, etcdVersionNote, startEtcd } from './etcd.ts'
 import { AvailabilityProbes } from './probes.ts'
@@ -50,10 +52,10 @@ if it is installed (apt-get install etcd-server).
 Examples:
   npm run bench -- downtime
   npm run bench -- downtime --kills 5 --no-etcd`,
-  options: (command) =>
-    command
-      .option('--kills <n>', 'leader kills per cluster', parsePositiveInt, 50)
-      .option('--no-etcd', 'skip etcd'),
+  options: [
+    countOption('--kills <n>', 'leader kills per cluster', 50),
+    new Option('--no-etcd', 'skip etcd'),
+  ],
   steps: ({ kills, etcd }) =>
     kills * (TIMEOUT_RANGES.length + (etcd && etcdVersion() ? 1 : 0)),
   async measure({ kills, etcd }: Options, onStep: OnStep) {

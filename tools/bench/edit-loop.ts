@@ -6,7 +6,7 @@ import type { Page } from 'playwright-core'
 import { ROOT } from '../src/base/cli/root.ts'
 import { launchBrowser } from '../src/repo/browser/launch.ts'
 import { formatTable } from './report.ts'
-import { median } from './statistics.ts'
+import { median, repeat } from './statistics.ts'
 
 const REPETITIONS = 5
 const DOTEST_PATH = join(ROOT, 'dotest.sh')
@@ -81,7 +81,5 @@ async function readLiveUrl(output: AsyncIterable<Buffer>): Promise<string> {
 
 async function medianAfterWarmUp(measure: () => Promise<number>): Promise<number> {
   await measure()
-  const values: number[] = []
-  for (let i = 0; i < REPETITIONS; i += 1) values.push(await measure())
-  return median(values)
+  return median(await repeat(REPETITIONS, measure))
 }

@@ -44,27 +44,19 @@ export async function startEtcd(
   const launch = (i: number) => {
     const peerUrl = `http://${address(i)}`
     const clientUrl = `http://${address(3 + i)}`
-    const memberArgs = ['--name', `${i}`, '--data-dir', join(folder, `${i}`)]
-    memberArgs.push(
-      '--listen-peer-urls',
-      peerUrl,
-      '--initial-advertise-peer-urls',
-      peerUrl,
-    )
-    memberArgs.push(
-      '--listen-client-urls',
-      clientUrl,
-      '--advertise-client-urls',
-      clientUrl,
-    )
-    memberArgs.push(
-      '--initial-cluster',
-      initialCluster,
-      '--initial-cluster-state',
-      'new',
-    )
+    const memberArgs = Object.entries({
+      '--name': `${i}`,
+      '--data-dir': join(folder, `${i}`),
+      '--listen-peer-urls': peerUrl,
+      '--initial-advertise-peer-urls': peerUrl,
+      '--listen-client-urls': clientUrl,
+      '--advertise-client-urls': clientUrl,
+      '--initial-cluster': initialCluster,
+      '--initial-cluster-state': 'new',
+      '--log-level': 'error',
+    }).flat()
     const file = logFiles[i]
-    return execa('etcd', [...memberArgs, '--log-level', 'error', ...args], {
+    return execa('etcd', [...memberArgs, ...args], {
       stdio: ['ignore', 'ignore', file ? { file, append: true } : 'ignore'],
       reject: false,
     })

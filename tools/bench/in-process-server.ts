@@ -1,7 +1,9 @@
 /** A single part 6 server that runs in this process and writes to a real file. */
+
 import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { realClock } from '../../part6/src/operation/http/transport.ts'
 import { ConsensusModule } from '../../part6/src/raft.ts'
 import { KeyValueService } from '../../part6/src/service.ts'
@@ -141,8 +143,4 @@ export class InProcessServer {
     await nextTurn()
     this.storage.close()
   }
-}
-
-export function nextTurn(): Promise<void> {
-  return new Promise((resolve) => setImmediate(resolve))
 }

@@ -26,13 +26,13 @@ import {
   put,
 } from './clusters.ts'
 import {
+  formatColumns,
   formatInteger,
   formatMB,
   formatMedianAndRange,
   formatMs,
-  formatTable,
 } from './report.ts'
-import { median } from './statistics.ts'
+import { median, repeat } from './statistics.ts'
 
 export type JoinResult = Awaited<ReturnType<typeof measureJoin>>
 
@@ -67,13 +67,8 @@ async function startTrial(part: string, sizeMb: number) {
       const route = await links.route(self, id, `127.0.0.1:${ports[id]}`)
       return `${id}=${route}/${ports[SERVER_IDS.length + id]}`
     })
-    const args = [
-      'serve',
-      '--id',
-      `${self}`,
-      '--cluster',
-      (await Promise.all(members)).join(),
-    ]
+    const cluster = (await Promise.all(members)).join()
+    const args = ['serve', '--id', `${self}`, '--cluster', cluster]
     args.push('--data', join(folder, `${self}`), '--election-timeout', ELECTION_TIMEOUT)
     return new CliProcess(args)
   }
@@ -135,9 +130,7 @@ export async function measureRestart(
   const load = { operation: 'put', connections: 64, length: 100, seconds: 1 } as const
   const runPuts = async () =>
     (await measureKvLoad(cluster, { ...load, inSessions: false })).statuses[200] ?? 0
-  const emptyTimesMs: number[] = []
-  while (emptyTimesMs.length < sampleCount)
-    emptyTimesMs.push(await restartFollower(cluster))
+  const emptyTimesMs = await repeat(sampleCount, () => restartFollower(cluster))
   const leader = await cluster.leader()
   const clients = await startClients(cluster, { ...load, inSessions: false })
   let putsDone = 0
@@ -173,39 +166,33 @@ async function restartFollower(cluster: KvCluster): Promise<number> {
 }
 
 export function formatJoins(joins: readonly JoinResult[], sizeMb: number): string {
+  const leadingColumns = { '': (row: JoinResult) => row.part, link: formatBandwidth }
   return [
     `An empty server joins two that hold ${sizeMb} MB of values, each ` +
       `written ${PUTS_PER_KEY} times. Part 5 sends its log; later parts send a snapshot.`,
     '',
-    formatTable([
-      ['', 'link', 'sent', 'ideal', 'took', 'term changes'],
-      ...joins.map((result) => [
-        result.part,
-        formatBandwidth(result),
-        formatMB(result.sentBytes),
-        formatMs(result.idealMs),
-        msOrNever(result.tookMs),
-        `${result.depositions}`,
-      ]),
-    ]),
+    formatColumns(joins, {
+      ...leadingColumns,
+      sent: (row) => formatMB(row.sentBytes),
+      ideal: (row) => formatMs(row.idealMs),
+      took: (row) => msOrNever(row.tookMs),
+      'term changes': (row) => `${row.depositions}`,
+    }),
     '',
-    formatLoadTable(
-      ['', 'link'],
-      joins.map((result) => [[result.part, formatBandwidth(result)], result] as const),
-    ),
+    formatLoadTable(joins, leadingColumns),
   ].join('\n')
 }
 
 export function formatRestarts(restarts: readonly RestartResult[]): string {
-  const rows = restarts.map(({ cluster, puts, diskBytes, timesMs, emptyTimesMs }) => [
-    cluster,
-    formatInteger(puts),
-    formatMB(diskBytes),
-    ...[timesMs, emptyTimesMs].map(formatMedianAndRange),
-  ])
   return [
     'Time for a killed server to restart and reapply its state (1,000 keys):',
     '',
-    formatTable([['', 'puts', 'disk usage', 'restart', 'with no data'], ...rows]),
+    formatColumns(restarts, {
+      '': (row) => row.cluster,
+      puts: (row) => formatInteger(row.puts),
+      'disk usage': (row) => formatMB(row.diskBytes),
+      restart: (row) => formatMedianAndRange(row.timesMs),
+      'with no data': (row) => formatMedianAndRange(row.emptyTimesMs),
+    }),
   ].join('\n')
 }

@@ -2,14 +2,10 @@
  * Compares the parts' throughput and latency over HTTP, with three processes each and
  * real files. A real etcd runs the same workload over gRPC, as a baseline.
  */
+import { Option } from 'commander'
 import { UsageError } from '../src/base/cli/exit.ts'
 import { findServerProgram } from '../src/live/processes/program.ts'
-import {
-  benchmark,
-  numberListParser,
-  type OnStep,
-  parsePositiveInt,
-} from './benchmark.ts'
+import { benchmark, countOption, countsOption, type OnStep } from './benchmark.ts'
 import { KEY_COUNT, type KvLoad, measureKvLoad, startClients } from './children.ts'
 import {
   cpuSeconds,
@@ -21,10 +17,10 @@ import {
 import { etcdVersion, etcdVersionNote, overGrpc, startEtcd } from './etcd.ts'
 import type { LoadReport } from './load.ts'
 import {
+  formatColumns,
   formatInteger,
   formatMiB,
   formatMs,
-  formatTable,
   MACHINE_SUMMARY,
 } from './report.ts'
 import { measureInterleaved, median, medians } from './statistics.ts'
@@ -72,7 +68,6 @@ export interface KvResults extends LogGrowth {
   readonly rows: readonly Row[]
 }
 
-const CONNECTION_COUNTS: readonly number[] = [1, 16, 64, 256]
 const MAX_CONNECTIONS = 256
 /**
  * Runs before the first round. A server speeds up a lot during its first ten seconds
@@ -103,31 +98,19 @@ Examples:
   npm run bench -- kv --parts part5 part7 --starts 15 --rounds 3 --connections 64 --no-etcd
   npm run --silent bench -- kv --json > kv.json
   npm run bench -- kv --puts 1000000`,
-  options: (command) =>
-    command
-      .option('--parts <part...>', 'parts to compare', ['part4', 'part5'])
-      .option(
-        '--starts <n>',
-        'how many times to start fresh clusters',
-        parsePositiveInt,
-        1,
-      )
-      .option('--rounds <n>', 'rounds per workload and start', parsePositiveInt, 5)
-      .option('--seconds <n>', 'duration of a round', parsePositiveInt, 2)
-      .option(
-        '--connections <n...>',
-        'concurrent connections',
-        numberListParser(CONNECTION_COUNTS),
-        CONNECTION_COUNTS,
-      )
-      .option('--length <n>', 'value length in characters', parsePositiveInt, 100)
-      .option('--no-etcd', 'skip etcd')
-      .option('--gateway', 'use etcd’s slower JSON gateway instead of gRPC', false)
-      .option(
-        '--puts <n>',
-        'measure log growth over this many puts instead',
-        parsePositiveInt,
-      ),
+  options: [
+    new Option('--parts <part...>', 'parts to compare').default(['part4', 'part5']),
+    countOption('--starts <n>', 'how many times to start fresh clusters', 1),
+    countOption('--rounds <n>', 'rounds per workload and start', 5),
+    countOption('--seconds <n>', 'duration of a round', 2),
+    countsOption('--connections <n...>', 'concurrent connections', [1, 16, 64, 256]),
+    countOption('--length <n>', 'value length in characters', 100),
+    new Option('--no-etcd', 'skip etcd'),
+    new Option('--gateway', 'use etcd’s slower JSON gateway instead of gRPC').default(
+      false,
+    ),
+    countOption('--puts <n>', 'measure log growth over this many puts instead'),
+  ],
   steps({ puts, parts, starts, rounds, connections }) {
     return puts ?? starts * (parts.length + 2 * connections.length * rounds)
   },
@@ -261,33 +244,26 @@ function formatResults(rows: readonly Row[], { etcd, gateway }: Options): string
   // Show ratios to the first part and to etcd, when there is something to compare.
   const baselineNames = [...(parts.length > 1 ? parts.slice(0, 1) : []), 'etcd']
   const baselines = baselineNames.filter((name) => names.includes(name))
-  const columns = [
-    'connections',
-    'ops/s',
-    'p50',
-    'p99',
-    'failures',
-    'server CPU',
-    'client CPU',
-  ]
-  const lines = rows.map((row) => [
-    `${row.operation}, ${row.cluster}`,
-    `${row.connections}`,
-    formatInteger(row.perSecond),
-    formatMs(row.p50Ms),
-    formatMs(row.p99Ms),
-    `${row.failures}`,
-    ...[row.serverCpuUs, row.clientCpuUs].map((us) => `${formatInteger(us)} µs`),
-    ...baselines.map((cluster) =>
-      formatRatio(row, findByKey(rows, { ...row, cluster })),
-    ),
+  const ratioColumns = baselines.map((cluster) => [
+    `× ${cluster}`,
+    (row: Row) => formatRatio(row, findByKey(rows, { ...row, cluster })),
   ])
   const protocol = gateway ? ' through its JSON gateway' : ' over gRPC'
   const etcdNote = etcdVersionNote() + (names.includes('etcd') ? protocol : '')
   return [
     `${parts.join(', ')}: three processes each, ${MACHINE_SUMMARY}${etcd ? `; ${etcdNote}` : ''}`,
     '',
-    formatTable([['', ...columns, ...baselines.map((name) => `× ${name}`)], ...lines]),
+    formatColumns(rows, {
+      '': (row) => `${row.operation}, ${row.cluster}`,
+      connections: (row) => `${row.connections}`,
+      'ops/s': (row) => formatInteger(row.perSecond),
+      p50: (row) => formatMs(row.p50Ms),
+      p99: (row) => formatMs(row.p99Ms),
+      failures: (row) => `${row.failures}`,
+      'server CPU': (row) => `${formatInteger(row.serverCpuUs)} µs`,
+      'client CPU': (row) => `${formatInteger(row.clientCpuUs)} µs`,
+      ...Object.fromEntries(ratioColumns),
+    }),
   ].join('\n')
 }
 

@@ -12,7 +12,7 @@ import {
   type Verdict,
 } from '../src/inspect/histories/search.ts'
 import { randomStreams } from '../src/sim/simulator/random.ts'
-import { BenchError, benchmark, type OnStep, parsePositiveInt } from './benchmark.ts'
+import { BenchError, benchmark, countOption, type OnStep } from './benchmark.ts'
 import { simulateHistory, type Workload } from './histories.ts'
 import { formatMedianAndRange, formatTable, MACHINE_SUMMARY } from './report.ts'
 
@@ -81,8 +81,7 @@ interface Row {
 
 export const run = benchmark({
   help: HELP,
-  options: (command) =>
-    command.option('--rounds <n>', 'runs per history', parsePositiveInt, 3),
+  options: [countOption('--rounds <n>', 'runs per history', 3)],
   steps: ({ rounds }: { readonly rounds: number }) => rounds * CASES.length,
   measure: ({ rounds }, onStep) => measure(rounds, onStep),
   describe: (rows) =>

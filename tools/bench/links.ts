@@ -4,12 +4,12 @@
  * processes, real sockets and files, and the default timeouts.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { InvalidArgumentError } from 'commander'
+import { InvalidArgumentError, Option } from 'commander'
 import {
   ProcessCluster,
   ServerProcessError,
 } from '../../part3/test/support/process-cluster.ts'
-import { benchmark, type OnStep, parsePositiveInt } from './benchmark.ts'
+import { benchmark, countOption, type OnStep } from './benchmark.ts'
 import {
   COMMAND_LENGTH,
   formatBandwidth,
@@ -21,10 +21,10 @@ import {
 } from './catch-up.ts'
 import { withBusyCore } from './children.ts'
 import {
+  formatColumns,
   formatInteger,
   formatMB,
   formatMs,
-  formatTable,
   MACHINE_INFO,
   MACHINE_SUMMARY,
 } from './report.ts'
@@ -57,29 +57,18 @@ Examples:
                           a single case
   npm run --silent bench -- links --json > links.json
                           machine-readable output`,
-  options: (command) =>
-    command
-      .option(
-        '--rates <list>',
-        'link bandwidths in MB/s',
-        parsePositiveList,
-        [0.5, 2, 8, 40],
-      )
-      .option(
-        '--lengths <list>',
-        'lengths of the missed commands',
-        parsePositiveList,
-        [200, 200_000, 1_000_000],
-      )
-      .option(
-        '--flood <n>',
-        'commands to submit in one burst',
-        parsePositiveInt,
-        200_000,
-      ),
+  options: [
+    new Option('--rates <list>', 'link bandwidths in MB/s')
+      .argParser(parsePositiveList)
+      .default([0.5, 2, 8, 40]),
+    new Option('--lengths <list>', 'lengths of the missed commands')
+      .argParser(parsePositiveList)
+      .default([200, 200_000, 1_000_000]),
+    countOption('--flood <n>', 'commands to submit in one burst', 200_000),
+  ],
   steps: ({ rates, lengths }) => rates.length * lengths.length + 2,
   async measure({ rates, lengths, flood }: Options, onStep: OnStep) {
-    const catchUps: Awaited<ReturnType<typeof measureCatchUp>>[] = []
+    const catchUps: LogCatchUp[] = []
     for (const rate of rates) {
       for (const length of lengths) {
         onStep(`${rate} MB/s, commands of ${formatInteger(length)} characters`)
@@ -87,41 +76,30 @@ Examples:
       }
     }
     onStep('a black-holed link')
-    const blackHoleMs = await measureBlackHole()
+    const silenceMs = await measureBlackHole()
     onStep(`a burst of ${formatInteger(flood)} commands`)
-    return {
-      ...MACHINE_INFO,
-      catchUps,
-      silenceMs: blackHoleMs,
-      flood: await measureFlood(flood),
-    }
+    return { ...MACHINE_INFO, catchUps, silenceMs, flood: await measureFlood(flood) }
   },
   describe({ catchUps, silenceMs, flood }) {
-    const cells = (row: (typeof catchUps)[number]) => [
-      formatBandwidth(row),
-      formatInteger(row.commandLength),
-    ]
+    const leadingColumns = {
+      link: formatBandwidth,
+      'command size': (row: LogCatchUp) => formatInteger(row.commandLength),
+    }
     return [
       `Part 3, three processes, ${MACHINE_SUMMARY}, default timeouts`,
       '',
       'A follower catches up:',
       '',
-      formatTable([
-        ['link', 'command size', 'backlog', 'ideal', 'took', 'sent', 'term changes'],
-        ...catchUps.map((row) => [
-          ...cells(row),
-          formatMB(row.lackedBytes, 2),
-          formatMs(row.idealMs),
-          msOrNever(row.tookMs),
-          `${(row.sentBytes / row.lackedBytes).toFixed(2)} ×`,
-          `${row.depositions}`,
-        ]),
-      ]),
+      formatColumns(catchUps, {
+        ...leadingColumns,
+        backlog: (row) => formatMB(row.lackedBytes, 2),
+        ideal: (row) => formatMs(row.idealMs),
+        took: (row) => msOrNever(row.tookMs),
+        sent: (row) => `${(row.sentBytes / row.lackedBytes).toFixed(2)} ×`,
+        'term changes': (row) => `${row.depositions}`,
+      }),
       '',
-      formatLoadTable(
-        ['link', 'command size'],
-        catchUps.map((row) => [cells(row), row] as const),
-      ),
+      formatLoadTable(catchUps, leadingColumns),
       '',
       'A follower whose existing connections are black-holed catches up in ' +
         `${msOrNever(silenceMs)}.`,
@@ -140,6 +118,8 @@ function parsePositiveList(list: string): number[] {
     'It must be a comma-separated list of positive numbers.',
   )
 }
+
+type LogCatchUp = Awaited<ReturnType<typeof measureCatchUp>>
 
 async function measureCatchUp(bytesPerSecond: number, commandLength: number) {
   const trial = await startTrial(commandLength)
@@ -179,13 +159,8 @@ async function measureFlood(commands: number) {
       sleep(TIMEOUT_MS, null, { ref: false }),
     ])
     if (tookMs !== null) await cluster.converged()
-    const allAppliedMs = tookMs && performance.now() - startedAt
-    return {
-      commands,
-      tookMs,
-      allMs: allAppliedMs,
-      depositions: (await highestTerm(cluster)) - term,
-    }
+    const allMs = tookMs && performance.now() - startedAt
+    return { commands, tookMs, allMs, depositions: (await highestTerm(cluster)) - term }
   }
   return withBusyCore(runBurst).finally(() => cluster.remove())
 }

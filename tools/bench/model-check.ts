@@ -24,7 +24,7 @@ interface Row {
 
 export const run = benchmark({
   help: HELP,
-  options: (command) => command,
+  options: [],
   steps: () => 2 * PARTS.length,
   measure: (_options, onStep) => measure(onStep),
   describe: (rows) =>

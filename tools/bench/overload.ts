@@ -2,11 +2,13 @@
  * Measures the last part under more load than it can handle, and with many idle or
  * misbehaving connections to its leader.
  */
+
 import { spawnSync } from 'node:child_process'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { InvalidArgumentError } from 'commander'
+import { Option } from 'commander'
 import { findServerProgram } from '../src/live/processes/program.ts'
-import { BenchError, benchmark, type OnStep, parsePositiveInt } from './benchmark.ts'
+import { parseTimeoutRange } from '../src/live/processes/timeout-option.ts'
+import { BenchError, benchmark, countOption, type OnStep } from './benchmark.ts'
 import { type KvLoad, measureKvLoad, startChild } from './children.ts'
 import {
   ELECTION_TIMEOUT,
@@ -17,10 +19,10 @@ import {
 } from './clusters.ts'
 import type { CrowdConfig, CrowdReport } from './crowd.ts'
 import {
+  formatColumns,
   formatInteger,
   formatMiB,
   formatMs,
-  formatTable,
   MACHINE_SUMMARY,
 } from './report.ts'
 import { measureInterleaved, medians } from './statistics.ts'
@@ -80,18 +82,15 @@ Examples:
   npm run bench -- overload
   npm run bench -- overload --rounds 1 --seconds 1 --idle 100
   npm run bench -- overload --election-timeout 150-300`,
-  options: (command) =>
-    command
-      .option('--rounds <n>', 'rounds per scenario', parsePositiveInt, 5)
-      .option('--seconds <n>', 'duration of a round', parsePositiveInt, 5)
-      .option('--idle <n>', 'number of idle connections', parsePositiveInt, 10_000)
-      .option('--keys <n>', 'number of keys to list', parsePositiveInt, 300_000)
-      .option(
-        '--election-timeout <min-max>',
-        "the servers' election timeout in ms",
-        parseTimeoutRange,
-        ELECTION_TIMEOUT,
-      ),
+  options: [
+    countOption('--rounds <n>', 'rounds per scenario', 5),
+    countOption('--seconds <n>', 'duration of a round', 5),
+    countOption('--idle <n>', 'number of idle connections', 10_000),
+    countOption('--keys <n>', 'number of keys to list', 300_000),
+    new Option('--election-timeout <min-max>', "the servers' election timeout in ms")
+      .argParser(parseTimeoutRange)
+      .default(ELECTION_TIMEOUT),
+  ],
   steps: ({ rounds }) => CONNECTION_COUNTS.length + 1 + 9 * rounds,
   async measure(options: Options, onStep: OnStep) {
     const { rounds, seconds, idle, keys, electionTimeout } = options
@@ -127,38 +126,21 @@ Examples:
       `${part}, three processes, election timeout ${electionTimeout} ms, ${MACHINE_SUMMARY}; ` +
         `throughput peaked at ${connections} connections`,
       '',
-      formatTable([
-        [
-          '',
-          'sent/s',
-          'done/s',
-          'ratio',
-          'rejected',
-          'redirected',
-          'unknown',
-          'p99',
-          'heap',
-          'RSS',
-          'max lag',
-          'still open',
-          'term changes',
-        ],
-        ...results.map((result) => [
-          result.name,
-          formatInteger(result.sentPerSecond),
-          formatInteger(result.perSecond),
-          (result.perSecond / baseline).toFixed(2),
-          ...[STATUS_REJECTED, STATUS_REDIRECTED, STATUS_UNKNOWN].map((status) =>
-            formatStatusPercent(status, result),
-          ),
-          formatMs(result.p99Ms),
-          formatMiB(result.heapBytes),
-          formatMiB(result.rssBytes),
-          formatMs(result.longestTurnMs),
-          result.crowd === 0 ? '' : formatInteger(result.crowd),
-          `${result.depositions}`,
-        ]),
-      ]),
+      formatColumns(results, {
+        '': (row) => row.name,
+        'sent/s': (row) => formatInteger(row.sentPerSecond),
+        'done/s': (row) => formatInteger(row.perSecond),
+        ratio: (row) => (row.perSecond / baseline).toFixed(2),
+        rejected: (row) => formatStatusPercent(STATUS_REJECTED, row),
+        redirected: (row) => formatStatusPercent(STATUS_REDIRECTED, row),
+        unknown: (row) => formatStatusPercent(STATUS_UNKNOWN, row),
+        p99: (row) => formatMs(row.p99Ms),
+        heap: (row) => formatMiB(row.heapBytes),
+        RSS: (row) => formatMiB(row.rssBytes),
+        'max lag': (row) => formatMs(row.longestTurnMs),
+        'still open': (row) => (row.crowd === 0 ? '' : formatInteger(row.crowd)),
+        'term changes': (row) => `${row.depositions}`,
+      }),
       '',
       'Requests that were rejected (503) or redirected by a deposed leader (307) were not done;',
       'unknown ones (504) may have been. p99 covers successful requests. Heap, RSS and event',
@@ -166,12 +148,6 @@ Examples:
     ].join('\n')
   },
 })
-
-function parseTimeoutRange(text: string): string {
-  const [, min, max] = /^(\d{1,6})-(\d{1,6})$/.exec(text) ?? []
-  if (Number(min) > 0 && Number(min) <= Number(max)) return text
-  throw new InvalidArgumentError('It must be a range in milliseconds, like 150-300.')
-}
 
 /** Checks the hard limit, since Node raises its own soft limit to match. */
 function checkOpenFileLimit(count: number): void {
@@ -226,9 +202,7 @@ function buildScenarios(
       `${formatInteger(idleCount)} idle connections`,
       idleCount,
       getRequest('/kv/x?consistency=stale'),
-      {
-        reads: 'once',
-      },
+      { reads: 'once' },
     ),
     withExtraClients(
       `${SLOW_READERS} slow readers of /log`,
@@ -239,9 +213,7 @@ function buildScenarios(
       `${formatInteger(PARTIAL_REQUESTS)} partial requests`,
       PARTIAL_REQUESTS,
       partialRequest,
-      {
-        comesAgain: true,
-      },
+      { comesAgain: true },
     ),
     withExtraClients('a full listing every second', 1, listRequest, eachSecond),
     withExtraClients(
@@ -305,7 +277,6 @@ async function watchLeader(address: string, until: Promise<unknown>) {
   return { heapBytes, rssBytes, longestTurnMs }
 }
 
-/** Status codes, in the order of the table's columns. */
 const STATUS_REJECTED = 503
 const STATUS_REDIRECTED = 307
 const STATUS_UNKNOWN = 504
@@ -316,9 +287,7 @@ function summarize(name: string, rounds: readonly Round[]) {
     rounds.reduce((total, round) => total + value(round), 0)
   const medianRound = medians(rounds.map(({ statuses, ...others }) => others))
   const statuses = [200, STATUS_REDIRECTED, STATUS_REJECTED, STATUS_UNKNOWN].map(
-    (status) => {
-      return [status, sum((round) => round.statuses[status] ?? 0)]
-    },
+    (status) => [status, sum((round) => round.statuses[status] ?? 0)],
   )
   return {
     name,

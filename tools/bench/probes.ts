@@ -1,6 +1,6 @@
 /** Sends a steady stream of puts to every server, to detect when service resumes. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { BenchError } from './benchmark.ts'
+import { eventually } from './benchmark.ts'
 import type { KvCluster } from './clusters.ts'
 import { parseStatusCode, RawHttpConnection } from './connection.ts'
 
@@ -11,8 +11,7 @@ import { parseStatusCode, RawHttpConnection } from './connection.ts'
 const INTERVAL_MS = 3
 /** A put is abandoned after this long. Newer ones are in flight by then. */
 const REQUEST_TIMEOUT_MS = 1_000
-const RECOVERY_TIMEOUT_MS = 60_000
-const POLL_MS = 1
+const POLLING = { everyMs: 1, forMs: 60_000 }
 
 interface Success {
   /** Times come from `performance.now()`. */
@@ -37,14 +36,11 @@ export class AvailabilityProbes {
    */
   async firstSuccess(since: number): Promise<number> {
     this.successes = []
-    while (performance.now() < since + RECOVERY_TIMEOUT_MS) {
+    const message = `${this.cluster.name} was unavailable for ${POLLING.forMs / 1000} s`
+    return eventually(message, POLLING, async () => {
       const first = this.successes.find(({ startedAt }) => startedAt >= since)
-      if (first) return first.completedAt
-      await sleep(POLL_MS)
-    }
-    throw new BenchError(
-      `${this.cluster.name} was unavailable for ${RECOVERY_TIMEOUT_MS / 1000} s`,
-    )
+      return first?.completedAt ?? null
+    })
   }
 
   stop(): void {

@@ -2,7 +2,7 @@
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { freePorts } from '../src/live/processes/ports.ts'
-import { benchmark, eventually, type OnStep, parsePositiveInt } from './benchmark.ts'
+import { benchmark, countOption, eventually, type OnStep } from './benchmark.ts'
 import { type BenchChild, startChild } from './children.ts'
 import { openFloorGauge } from './latency-floor.ts'
 import type { Load } from './replica-server.ts'
@@ -33,13 +33,7 @@ export const run = benchmark<Options, Results>({
   help: `
 After a warm-up, each load runs for ${LOAD_MS / 1000} s. The baseline is a bare round of two
 fsyncs and a round trip. The leader's heap is measured after garbage collection.`,
-  options: (command) =>
-    command.option(
-      '--commands <n>',
-      'how many to watch the heap for',
-      parsePositiveInt,
-      500_000,
-    ),
+  options: [countOption('--commands <n>', 'how many to watch the heap for', 500_000)],
   steps: () => 4 + HEAP_SAMPLES,
   async measure(options, onStep) {
     const children = await Promise.all(IDS.map(() => startChild('replica-server.ts')))

@@ -21,6 +21,15 @@ export function formatTable(rows: readonly (readonly string[])[]): string {
   return lines.join('\n')
 }
 
+/** A table with a line per row. @param columns each column's cell, by its heading. */
+export function formatColumns<Row>(
+  rows: readonly Row[],
+  columns: Readonly<Record<string, (row: Row) => string>>,
+): string {
+  const lines = rows.map((row) => Object.values(columns).map((cell) => cell(row)))
+  return formatTable([Object.keys(columns), ...lines])
+}
+
 export function formatInteger(value: number): string {
   return Math.round(value).toLocaleString('en')
 }

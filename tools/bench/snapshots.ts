@@ -5,22 +5,16 @@
  * joining over a slow link and a server restarting.
  */
 import { monitorEventLoopDelay } from 'node:perf_hooks'
-import { setTimeout as sleep } from 'node:timers/promises'
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises'
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { Option } from 'commander'
 import type { SnapshotReader } from '../../part6/src/storage.ts'
-import { integerOption } from '../src/base/cli/command.ts'
 import { findServerProgram } from '../src/live/processes/program.ts'
-import {
-  benchmark,
-  numberListParser,
-  type OnStep,
-  parsePositiveInt,
-} from './benchmark.ts'
+import { benchmark, countOption, countsOption, type OnStep } from './benchmark.ts'
 import { directorySize, startPart } from './clusters.ts'
 import { etcdVersion, etcdVersionNote, startEtcd } from './etcd.ts'
-import { InProcessServer, nextTurn } from './in-process-server.ts'
+import { InProcessServer } from './in-process-server.ts'
 import {
   formatJoins,
   formatRestarts,
@@ -63,9 +57,6 @@ const GROWTH_SAMPLES = 10
 /** The number of keys that the growth and restart measurements overwrite. */
 const GROWTH_KEYS = 1_000
 
-const KEY_COUNTS = [10_000, 100_000, 1_000_000]
-/** In MB/s. */
-const LINK_RATES = [8, 40]
 /** Without snapshots, and with them. */
 const PARTS = ['part5', 'part6']
 const PUTS_BEFORE_RESTART = 100_000
@@ -80,46 +71,26 @@ Examples:
   npm run bench -- snapshots
   npm run bench -- snapshots --keys 10000 --entries 10000 --puts 10000 --megabytes 2
   npm run bench -- snapshots --only restart --parts part7`,
-  options: (command) =>
-    command
-      .option(
-        '--keys <n...>',
-        'store sizes, in keys',
-        numberListParser(KEY_COUNTS),
-        KEY_COUNTS,
-      )
-      .option(
-        '--entries <n>',
-        'log length for the restart measurement',
-        parsePositiveInt,
-        1_000_000,
-      )
-      .option(
-        '--puts <n>',
-        'puts for the growth measurement',
-        integerOption(GROWTH_SAMPLES),
-        1_000_000,
-      )
-      .option(
-        '--megabytes <n>',
-        'data that a joining server must fetch',
-        parsePositiveInt,
-        50,
-      )
-      .option(
-        '--rates <n...>',
-        'bandwidths of its link, in MB/s',
-        numberListParser(LINK_RATES),
-        LINK_RATES,
-      )
-      .option('--parts <part...>', 'parts whose servers join and restart', PARTS)
-      .option('--restarts <n>', 'restarts to time per cluster', parsePositiveInt, 5)
-      .addOption(
-        new Option('--only <section...>', 'measurements to run')
-          .choices(SECTIONS)
-          .default(SECTIONS, 'all'),
-      )
-      .option('--no-etcd', 'skip etcd'),
+  options: [
+    countsOption('--keys <n...>', 'store sizes, in keys', [10_000, 100_000, 1_000_000]),
+    countOption('--entries <n>', 'log length for the restart measurement', 1_000_000),
+    countOption(
+      '--puts <n>',
+      'puts for the growth measurement',
+      1_000_000,
+      GROWTH_SAMPLES,
+    ),
+    countOption('--megabytes <n>', 'data that a joining server must fetch', 50),
+    countsOption('--rates <n...>', 'bandwidths of its link, in MB/s', [8, 40]),
+    new Option('--parts <part...>', 'parts whose servers join and restart').default(
+      PARTS,
+    ),
+    countOption('--restarts <n>', 'restarts to time per cluster', 5),
+    new Option('--only <section...>', 'measurements to run')
+      .choices(SECTIONS)
+      .default(SECTIONS, 'all'),
+    new Option('--no-etcd', 'skip etcd'),
+  ],
   steps({ only, keys, parts, rates }) {
     const steps: Record<Section, number> = {
       sizes: keys.length,
@@ -163,9 +134,7 @@ async function measure(options: Options, onStep: OnStep) {
   }
   if (isSelected('replay')) onStep('restarts')
   const restarts = isSelected('replay') ? await measureReplay(options.entries) : null
-  const growthSamples = isSelected('growth')
-    ? await measureGrowth(options.puts, onStep)
-    : []
+  const levels = isSelected('growth') ? await measureGrowth(options.puts, onStep) : []
   const joins: JoinResult[] = []
   for (const rate of isSelected('join') ? options.rates : []) {
     for (const part of parts) {
@@ -176,13 +145,7 @@ async function measure(options: Options, onStep: OnStep) {
   const processRestarts = isSelected('restart')
     ? await measureProcessRestarts(parts, options, onStep)
     : []
-  return {
-    sizes,
-    restarts,
-    levels: growthSamples,
-    arrivals: joins,
-    returns: processRestarts,
-  }
+  return { sizes, restarts, levels, arrivals: joins, returns: processRestarts }
 }
 
 function formatSizes(sizes: readonly SizeResult[]): string {

@@ -26,6 +26,12 @@ export function latencies(timesMs: readonly number[]): Latencies {
   return { p50Ms: median(timesMs), p99Ms: quantile(timesMs, 0.99) }
 }
 
+export async function repeat<T>(times: number, measure: () => Promise<T>): Promise<T[]> {
+  const results: T[] = []
+  while (results.length < times) results.push(await measure())
+  return results
+}
+
 /**
  * Measures the subjects in alternation, reversing the order every other round. Noise on
  * the machine then affects them equally, and none is always last.

@@ -12,12 +12,11 @@ import { UsageError } from '../src/base/cli/exit.ts'
 import { printLine } from '../src/base/cli/print.ts'
 import { ROOT } from '../src/base/cli/root.ts'
 import { listParts, rejectLearnerCode } from '../src/base/parts/find.ts'
-import { type BenchmarkMain, parsePositiveInt } from './benchmark.ts'
+import { type BenchmarkMain, countOption } from './benchmark.ts'
 import { measureEditLoop } from './edit-loop.ts'
 import { MACHINE_SUMMARY } from './report.ts'
 
 const VITEST_PATH = join(ROOT, 'node_modules/vitest/vitest.mjs')
-const DEFAULT_SEEDS = 1_000
 
 /** Wall time of the Go original's suites on a two-core machine. */
 const GO_SECONDS: Readonly<Record<string, number>> = {
@@ -38,12 +37,7 @@ Exit codes:
 export const run: BenchmarkMain = async (command, args) => {
   command
     .argument('[part...]', 'parts to measure (default: all)')
-    .option(
-      '--seeds <n>',
-      'seeds for the last measurement',
-      parsePositiveInt,
-      DEFAULT_SEEDS,
-    )
+    .addOption(countOption('--seeds <n>', 'seeds for the last measurement', 1_000))
     .addHelpText('after', HELP)
     .parse(args, { from: 'user' })
   const parts = chosenParts(command.args)

@@ -10,14 +10,13 @@ import {
   ProcessCluster,
   ServerProcess,
 } from '../../part3/test/support/process-cluster.ts'
-import { integerOption } from '../src/base/cli/command.ts'
-import { BenchError, benchmark, type OnStep, parsePositiveInt } from './benchmark.ts'
+import { BenchError, benchmark, countOption, type OnStep } from './benchmark.ts'
 import { withBusyCore } from './children.ts'
 import { type FloorGauge, type LatencyFloor, openFloorGauge } from './latency-floor.ts'
 import {
+  formatColumns,
   formatInteger,
   formatMs,
-  formatTable,
   MACHINE_INFO,
   MACHINE_SUMMARY,
 } from './report.ts'
@@ -59,23 +58,13 @@ Examples:
   npm run bench -- --length 1000 --batch 1000    longer commands in shorter
                                                  batches
   npm run --silent bench -- --json > bench.json  machine-readable output`,
-  options: (command) =>
-    command
-      .option(
-        '--entries <n>',
-        'total entries in the batched load',
-        parsePositiveInt,
-        50_000,
-      )
-      .option('--batch <n>', 'entries per batch', parsePositiveInt, 8_000)
-      .option('--length <n>', 'command length in characters', integerOption(18), 48)
-      .option(
-        '--log <n>',
-        'log length for the startup measurement',
-        parsePositiveInt,
-        1_000_000,
-      )
-      .option('--runs <n>', 'runs per load', parsePositiveInt, 5),
+  options: [
+    countOption('--entries <n>', 'total entries in the batched load', 50_000),
+    countOption('--batch <n>', 'entries per batch', 8_000),
+    countOption('--length <n>', 'command length in characters', 48, 18),
+    countOption('--log <n>', 'log length for the startup measurement', 1_000_000),
+    countOption('--runs <n>', 'runs per load', 5),
+  ],
   // The number of steps that `measure` reports.
   steps: ({ runs }) => 9 + 5 * runs,
   async measure(options: Options, onStep: OnStep) {
@@ -97,18 +86,16 @@ Examples:
     return [
       `Part 3, three processes, ${MACHINE_SUMMARY}; commands of ${commandLength} characters`,
       '',
-      formatTable([
-        ['', 'entries/s', 'spread', 'p50', 'p99', 'floor', 'ratio'],
-        ...loads.map((load) => [
-          load.name,
-          formatInteger(load.entriesPerSecond),
+      formatColumns(loads, {
+        '': (load) => load.name,
+        'entries/s': (load) => formatInteger(load.entriesPerSecond),
+        spread: (load) =>
           `${formatInteger(load.slowest)}–${formatInteger(load.fastest)}`,
-          formatMs(load.p50Ms),
-          formatMs(load.p99Ms),
-          formatMs(load.floor.roundMs),
-          load.ratio.toFixed(1),
-        ]),
-      ]),
+        p50: (load) => formatMs(load.p50Ms),
+        p99: (load) => formatMs(load.p99Ms),
+        floor: (load) => formatMs(load.floor.roundMs),
+        ratio: (load) => load.ratio.toFixed(1),
+      }),
       '',
       'Latency floors:',
       ...loads.map(({ name, floor, floorEntriesPerSecond }) => {

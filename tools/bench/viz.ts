@@ -2,6 +2,7 @@
  * Measures how long a timeline takes to write, open and filter, using synthetic logs. It
  * asserts nothing, since timings on a busy machine are unreliable.
  */
+
 import { createWriteStream } from 'node:fs'
 import { readdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -18,6 +19,7 @@ import { memberLog } from '../test/inspect/logs/synthetic-etcd.ts'
 import { SyntheticLog } from '../test/inspect/timeline/synthetic-log.ts'
 import type { BenchmarkMain } from './benchmark.ts'
 import { formatInteger, formatMedianAndRange, formatMiB, formatMs } from './report.ts'
+import { repeat } from './statistics.ts'
 import type { ReadCost, ReadRequest } from './viz-reader.ts'
 
 const REPETITIONS = 5
@@ -82,7 +84,7 @@ async function measureWriting(
   const write = () => execa(process.execPath, [VIZ_PATH, '--out-dir', outDir, log])
   // Run once first to bundle and cache the page's script.
   await write()
-  const times = await repeat(async () => (await write()).durationMs, repetitions)
+  const times = await repeat(repetitions, async () => (await write()).durationMs)
   const [name = ''] = (await readdir(outDir)).filter((file) => file.endsWith('.html'))
   const page = join(outDir, name)
   printRow('written in', `${formatMedianAndRange(times)}; ${await formatFileSize(page)}`)
@@ -90,7 +92,7 @@ async function measureWriting(
 }
 
 async function measureOpening(url: string): Promise<void> {
-  const timings = await repeat(async () => {
+  const timings = await repeat(REPETITIONS, async () => {
     const browser = await launchBrowser(DISABLE_OMNIBOX_PAGES)
     return timeOpening(browser, url).finally(() => browser.close())
   })
@@ -149,7 +151,7 @@ async function measureInteractions(url: string): Promise<void> {
   await page.goto(url, { timeout: 300_000 })
   await page.waitForSelector('body[data-ready]', { timeout: 300_000 })
   for (const [name, script] of Object.entries(ACTION_SCRIPTS)) {
-    const times = await repeat(async () => {
+    const times = await repeat(REPETITIONS, async () => {
       const time: number = await page.evaluate(`(${TIME_ACTION})(() => { ${script} })`)
       await page.evaluate(`(${TIME_ACTION})(() => { ${RESET_SCRIPT} })`)
       return time
@@ -206,12 +208,6 @@ const ACTION_SCRIPTS: Readonly<Record<string, string>> = {
   'search "Server 2 s"': searchScript('Server 2 s'),
   'filter: heartbeats': clickScript('Hide heartbeats'),
   'filter: server 2': clickScript('Server 2'),
-}
-
-async function repeat<T>(measure: () => Promise<T>, times = REPETITIONS): Promise<T[]> {
-  const results: T[] = []
-  while (results.length < times) results.push(await measure())
-  return results
 }
 
 async function formatFileSize(file: string): Promise<string> {
