@@ -1,3 +1,4 @@
+/** Picks the hint for a bug: which method, what it does wrong, and why that matters. */
 import { stripVTControlCharacters } from 'node:util'
 import { failingLine, type TestError } from '../dotest/failure.ts'
 import { addedCodeUsedBy, type ExerciseLocation } from '../exercise/added-code.ts'

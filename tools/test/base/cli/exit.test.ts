@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest'
 import { ROOT } from '../../../src/base/cli/root.ts'
 import { run, scriptCommand } from '../../support/start-command.ts'

@@ -1,3 +1,5 @@
+// @module-tag slow
+/** An upgrade on disk: interrupted, repeated, and beside a reader's experiments. */
 import fs, {
   appendFileSync,
   cpSync,

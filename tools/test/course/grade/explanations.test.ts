@@ -1,3 +1,8 @@
+// @module-tag slow
+/**
+ * How the grader explains common bugs. EXERCISE_ALL=1 tries all of them, and prints a
+ * summary of each.
+ */
 import { afterAll, describe, expect, test } from 'vitest'
 import { exhaustiveUnless } from '../../support/sizes.ts'
 import { copySolution, SLOW } from '../exercise/copy.ts'

@@ -1,3 +1,4 @@
+/** Histories that were joined from several clients' files, or damaged by a crash. */
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { buildHistoryPicture } from '../../../src/inspect/histories/picture.ts'

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest'
 import { specifierFor } from '../../../src/base/parts/imports.ts'
 import {

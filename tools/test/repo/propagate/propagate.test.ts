@@ -1,3 +1,4 @@
+// @module-tag slow
 import * as fs from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeAll, describe, expect, test } from 'vitest'

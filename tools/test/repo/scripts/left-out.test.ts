@@ -1,3 +1,5 @@
+// @module-tag slow
+/** `npm test` never leaves out a test of code that the reader has edited. */
 import { describe, expect, test } from 'vitest'
 import { repeatedTests } from '../../../../scripts/testing/left-out.ts'
 import { currentFileList, FILE_LIST } from '../../../src/base/parts/released-part.ts'

@@ -1,3 +1,4 @@
+/** Real timers, clocks, randomness and `await` are found, and look-alikes are not. */
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { ROOT } from '../../../src/base/cli/root.ts'
