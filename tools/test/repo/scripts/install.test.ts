@@ -286,8 +286,8 @@ test.each([
 test('--bundle starts a command from a cached bundle, until one of its sources changes', () => {
   rmSync(join(folder, 'node_modules'), { recursive: true })
   symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'))
-  for (const path of ['tools/bin', 'tools/src/base/cli/bundle-cache.js'])
-    cpSync(join(ROOT, path), join(folder, path), { recursive: true })
+  for (const path of ['bin', 'package.json', 'src/base/cli/bundle-cache.js'])
+    cpSync(join(ROOT, 'tools', path), join(folder, 'tools', path), { recursive: true })
   const file = 'tools/src/course/grade/cli.ts'
   mkdirSync(join(folder, file, '..'), { recursive: true })
   for (const word of ['before', 'after']) {
@@ -296,7 +296,7 @@ test('--bundle starts a command from a cached bundle, until one of its sources c
     const { stdout } = launch('--bundle', file, ...ARGS)
     expect(JSON.parse(stdout)).toEqual([word, join(folder, file), ...ARGS])
   }
-  expect(readdirSync(join(folder, 'dist/compiled'))).toHaveLength(1)
+  expect(readdirSync(join(folder, 'tools/dist/compiled'))).toHaveLength(1)
 })
 
 test('the launcher makes a TypeScript file the main program of its own process', async () => {
