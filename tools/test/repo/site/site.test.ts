@@ -211,7 +211,7 @@ test('the gallery lists every bug, with its invariant and its run', () => {
   const rows = readHtml('gallery').split('<details').slice(1)
   for (const { name } of readGallery().bugs) {
     const row = rows.find((row) => row.includes(`id="${name}"`))
-    expect(row, name).toMatch(/<small>\w.*Seen:.*TIMEOUT_MS/s)
+    expect(row, name).toMatch(/<small>\w.*Seen:.*@@/s)
     expect(row?.includes(`mistake=${name}&`), name).toBe(!(name in cases))
   }
 })
