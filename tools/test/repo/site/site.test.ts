@@ -68,7 +68,9 @@ const READY_SELECTORS: Readonly<Record<string, string>> = {
 /** Opens a blank page that lasts until the test ends, and collects its errors. */
 async function newPage(options: BrowserContextOptions = DESKTOP) {
   const page = await browser.newPage(options)
-  onTestFinished(() => page.close())
+  onTestFinished(async () => {
+    if (page !== reusablePage?.page) await page.close()
+  })
   // A busy machine shouldn't fail the test.
   page.setDefaultTimeout(STEP_TIMEOUT_MS)
   const errors: string[] = []
