@@ -59,7 +59,7 @@ describe.each(RELEASES.map((commit, i) => [commit.slice(0, 7), i] as const))(
 )
 
 // Older ones lack requirements that we have added since.
-describe.each(RELEASES.slice(0, 6).map((commit) => commit.slice(0, 7)))(
+describe.each(RELEASES.slice(0, 7).map((commit) => commit.slice(0, 7)))(
   '%s',
   (commit) => {
     for (const part of PARTS) {
