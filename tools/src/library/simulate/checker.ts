@@ -12,7 +12,7 @@ import { show } from '../replica/plain-data.ts'
 import { callUserCode, describeThrown, framesOf } from '../replica/thrown.ts'
 import { type Difference, firstDifference } from './difference.ts'
 import { withTimers } from './timers.ts'
-import { withTraps } from './traps.ts'
+import { trapAllButDate, trapDate, withTraps } from './traps.ts'
 
 export type UserInvariant = (state: never) => unknown
 
@@ -64,6 +64,7 @@ export class MachineChecker {
     }
     const known = this.expected.get(index)
     const before = known?.before ?? store.encodeState()
+    if (!known) this.checkForDate(before, command, entry)
     const fromSnapshot = { base: before, commands: [command] }
     const actual = execute(store, command, entry)
     const expected = known ?? { ...replay(fromSnapshot), before, command, server: id }
@@ -107,6 +108,13 @@ export class MachineChecker {
       const facts = `after ${entry} ${path} is ${a} on server ${server}, but ${b}`
       throw withEvidence(outsideState(facts), { kind: 'apply', server, index })
     }
+  }
+
+  /** The trap can change a correct command's effect, so it gets a run of its own. */
+  private checkForDate(state: string, command: string, entry: string): void {
+    const copy = new MachineStore(this.machine, state)
+    const [, calls] = withTimers(() => withTraps(trapDate, () => copy.execute(command)))
+    rejectCalls(calls, entry)
   }
 
   /** The invariant gets a copy, so that it can't change the run. */
@@ -168,20 +176,19 @@ function execute(store: MachineStore, command: string, entry: string): Effect {
   return withTimers(() => executeApply(store, command, entry), checkTimer)
 }
 
+function rejectCalls([call]: readonly string[], entry: string): void {
+  if (call === undefined) return
+  throw new InvariantViolation(
+    'Deterministic Apply',
+    `in ${entry} \`apply\` called ${call}, which is nondeterministic. Call it ` +
+      'before `submit`, and put the value in the command',
+  )
+}
+
 function executeApply(store: MachineStore, command: string, entry: string): Effect {
   const before = store.encodeState()
-  const calls: string[] = []
-  const outcome = withTraps(
-    () => store.execute(command),
-    (call) => calls.push(call),
-  )
-  if (calls.length > 0) {
-    throw new InvariantViolation(
-      'Deterministic Apply',
-      `in ${entry} \`apply\` called ${calls[0]}, which is nondeterministic. Call it ` +
-        'before `submit`, and put the value in the command',
-    )
-  }
+  const [outcome, calls] = withTraps(trapAllButDate, () => store.execute(command))
+  rejectCalls(calls, entry)
   const problem = store.whyUnstorable()
   if (problem) {
     throw new InvariantViolation(

@@ -57,7 +57,7 @@ test.each<[string, Apply, RegExp, object?]>([
   [
     'an outside counter',
     () => outside.n++,
-    /^No Outside.*result is 0 on server \d, but 1/,
+    /^No Outside.*result is 1 on server \d, but 2/,
   ],
   [
     'an outside register',
@@ -139,6 +139,10 @@ test.each<[string, Apply]>([
     (s) => (s.x = { root: s, jobs: [IDLE, Object(s.x).jobs?.[0]] }),
   ],
   ['a timer that is cleared', (s) => clearTimeout(setTimeout(() => s.n++))],
+  [
+    'a test of a value’s constructor',
+    (s, d) => (new Date(d).constructor === Date ? s.n++ : fail()),
+  ],
   ['a lookup table', (s, d) => ({ ...s, day: days.format(d) })],
 ])('accepts %s', async (_, apply) => {
   await expect(run(apply, { seeds: 2 })).resolves.toBeUndefined()
@@ -232,7 +236,7 @@ test('a seed replays its failure', async () => {
 })
 
 test('the log of a failure that never repeats ends in it, and shows the user’s commands', async () => {
-  const machine = { ...counter, apply: () => (++outside.calls === 20 ? 'odd' : 'fine') }
+  const machine = { ...counter, apply: () => (++outside.calls === 24 ? 'odd' : 'fine') }
   const subject = {
     machine,
     initial: encode({}, ''),
