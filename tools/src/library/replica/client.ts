@@ -24,6 +24,7 @@ type Query<S, T> = (state: Readonly<S>) => T
 
 export interface LocalState<S> {
   readonly state: () => S
+  readonly createStamp: () => string
   readonly events: StoreEvents
   /** Why the state is wrong, or null. */
   readonly whyNoResults: () => string | null
@@ -86,11 +87,13 @@ export class ReplicaClient<S, C, R> {
   }
 
   private async execute(command: C): Promise<R> {
-    const { signal } = this.local
+    const { signal, createStamp } = this.local
     signal.throwIfAborted()
     const text = encodeCommand(command)
     const result = await this.commands
-      .run(text.length, () => this.client.execute(toOperation(text), { signal }))
+      .run(text.length, () =>
+        this.client.execute(toOperation(text, createStamp()), { signal }),
+      )
       .catch((error) => {
         if (!signal.aborted) throw error
         throw error instanceof UnknownOutcome

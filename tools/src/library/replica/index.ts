@@ -14,6 +14,7 @@ import {
 } from './machine-store.ts'
 import { Monitors } from './monitors.ts'
 import { toServeOptions, watchSignals } from './options.ts'
+import { stampsFor } from './stamp.ts'
 import { ReplicaTransport } from './transport.ts'
 import { Trust } from './trust.ts'
 import { Warnings } from './warnings.ts'
@@ -121,6 +122,7 @@ export async function startReplica<S extends object, C, R>(
   const local = { server, transport, events, warnings, trust, signal, state, onFatal }
   const { submit, read, catchUp, readLocally } = new ReplicaClient<S, C, R>(transport, {
     ...local,
+    createStamp: stampsFor(machine.apply),
     whyNoResults: () => (monitors.isCaughtUp ? trust.whyNoResults() : null),
   })
   const monitors: Monitors = new Monitors({ ...local, catchUp }, serveOptions)

@@ -17,7 +17,7 @@ import { decode, encode } from './encoding.ts'
 import type { Labels } from './log-lines.ts'
 import { type AnyMachine, discardIfPromise, MUST_BE_SYNCHRONOUS } from './machine.ts'
 import { show } from './plain-data.ts'
-import { createStamp, withStamp } from './stamp.ts'
+import { withStamp } from './stamp.ts'
 import { callUserCode, describeThrown } from './thrown.ts'
 
 /** In characters. A snapshot travels in whole lines, and each slice is one. */
@@ -62,8 +62,8 @@ export type StoreEvents = EventEmitter<{
 export const READ_BARRIER: Read = { op: 'get', key: 'barrier' }
 
 /** Call this once per command, so that its retries share a stamp. */
-export function toOperation(command: string): Operation {
-  return { op: 'append', key: createStamp(), value: command }
+export function toOperation(command: string, stamp: string): Operation {
+  return { op: 'append', key: stamp, value: command }
 }
 
 export function isCommand({ op }: Pick<Entry, 'op'>): boolean {

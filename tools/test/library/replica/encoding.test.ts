@@ -34,8 +34,7 @@ test('the stored format is pinned', () => {
     new MachineStore(counter, encode(counter.initial, '')),
   )
   const entry = {
-    ...toOperation(encode(5, '')),
-    key: 'command',
+    ...toOperation(encode(5, ''), 'command'),
     session: [1, 1, 0],
   } as never
   sessions.apply({ op: 'register' }, 1, 1)

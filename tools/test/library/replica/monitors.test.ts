@@ -4,10 +4,10 @@ import { PassThrough, Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { encode } from '../../../src/library/replica/encoding.ts'
-import { STORE_LABELS, toOperation } from '../../../src/library/replica/machine-store.ts'
+import { STORE_LABELS } from '../../../src/library/replica/machine-store.ts'
 import { paceSnapshots } from '../../../src/library/replica/snapshot-pacing.ts'
 import { watch } from '../../../src/library/replica/watch.ts'
-import { createCluster, createServer, type List, push } from './shared-log.ts'
+import { createCluster, createServer, type List, push, toCommand } from './shared-log.ts'
 
 const double = (state: List, item: unknown) => void state.items.push(item, item)
 
@@ -147,7 +147,7 @@ test('an error belongs only to the command that threw it', () => {
   const { store, events } = createServer(0, (_, text) => void (text as string).length)
   const errors: unknown[] = []
   events.on('command', (_index, _ms, failure) => errors.push(failure?.thrown))
-  for (const text of [null, 'milk']) store.apply(toOperation(encode(text, '')), 1)
+  for (const text of [null, 'milk']) store.apply(toCommand(text), 1)
   expect(errors).toEqual([expect.any(TypeError), undefined])
 })
 
@@ -176,7 +176,7 @@ describe('watch', () => {
       runQuery: () => encode(query(items), 'result'),
       failure: () => null,
     })[Symbol.asyncIterator]()
-    const submit = (item: unknown) => store.apply(toOperation(encode(item, '')), 1)
+    const submit = (item: unknown) => store.apply(toCommand(item), 1)
     const next = async () => (await results.next()).value
     return { events, controller, results, submit, next }
   }

@@ -16,6 +16,7 @@ import {
 } from '../../../src/library/replica/machine-store.ts'
 import { OutcomeRecord } from '../../../src/library/replica/outcome-record.ts'
 import { ReplayGuard } from '../../../src/library/replica/replay.ts'
+import { stampsFor } from '../../../src/library/replica/stamp.ts'
 import { StateCheck } from '../../../src/library/replica/state-check.ts'
 import { Trust } from '../../../src/library/replica/trust.ts'
 import { Warnings } from '../../../src/library/replica/warnings.ts'
@@ -24,6 +25,9 @@ import { tempFolder } from '../../support/temp-folder.ts'
 export type List = { items: unknown[] }
 export type Apply = (state: List, command: never) => unknown
 export const push = (state: List, item: unknown) => void state.items.push(item)
+
+export const toCommand = (item: unknown) =>
+  toOperation(encode(item, ''), stampsFor(push)())
 
 const EMPTY = { index: 0, state: encode({ items: [] }, '') }
 
@@ -101,7 +105,7 @@ export async function createCluster(...applies: Apply[]) {
     ...{ log, transfers, unheard, running, fileOf, commit, at, start, crash, settle },
     /** By default, it then waits for a state check. */
     submit(item: unknown, ms?: number) {
-      commit(toOperation(encode(item, '')))
+      commit(toCommand(item))
       return settle(ms)
     },
     snapshot(id: number) {

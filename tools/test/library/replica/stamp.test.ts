@@ -1,9 +1,12 @@
-import { expect, test } from 'vitest'
+import nodeCrypto from 'node:crypto'
+import { expect, onTestFinished, test } from 'vitest'
 import { encode } from '../../../src/library/replica/encoding.ts'
 import { MachineStore, toOperation } from '../../../src/library/replica/machine-store.ts'
-import { withStamp } from '../../../src/library/replica/stamp.ts'
+import { stampsFor, withStamp } from '../../../src/library/replica/stamp.ts'
 
-const STAMP = 'loyw3v5n.1x2y3z4w5v'
+const stampWith = (dots: string) => `loyw3v5n${dots}1x2y3z4w5v`
+const STAMP = stampWith('.')
+const TIME = 1_700_000_000_123
 
 test('what a stamp yields never changes, since logs depend on it', () => {
   const read = () => [
@@ -22,12 +25,69 @@ test('what a stamp yields never changes, since logs depend on it', () => {
       0.6890979985964107,
     ]
   `)
+  const readNew = () => [Date.now(), Math.random(), Date.parse(Date()) < TIME]
+  expect(
+    ['..', '...'].map((dots) => withStamp(stampWith(dots), readNew)),
+  ).toMatchInlineSnapshot(`
+    [
+      [
+        1700000000123,
+        0.3576579804582951,
+        false,
+      ],
+      [
+        1700000000123,
+        0.15022574175201875,
+        true,
+      ],
+    ]
+  `)
+})
+
+test.each([
+  ['(s) => { s.at = new Date() }', true],
+  ['s=>{s.at=new Date}', true],
+  ['s=>s.push(+new Date,1)', true],
+  ['(s) => {\n  s.at = new Date\n  return s }', true],
+  ['(s) => s.push(new globalThis.Date( ))', true],
+  ['(s) => s.push(Date())', true],
+  ['(s, c) => s.push(new Date(c.due), new Date(Date.now()))', false],
+  ['(s, c) => s.push(new Date(\n  c.due,\n))', false],
+  ['(s, c) => c.due.getDate() + toDate() + new DateRange()', false],
+  ['(s, c) => c.due.constructor === Date', false],
+  ['(s, c) => { /* Make a new Date for it. */ }', false],
+])('in %j, `Date` is replaced: %s', (source, isReplaced) => {
+  const original = Date
+  expect(withStamp(stampsFor(source)(), () => Date !== original)).toBe(isReplaced)
+})
+
+test('crypto.randomUUID throws in a new entry, and only there', () => {
+  let kept = () => ''
+  for (const owner of [crypto, nodeCrypto]) {
+    const draw = () => {
+      kept = owner.randomUUID
+      return owner.randomUUID()
+    }
+    expect(withStamp(STAMP, draw)).toHaveLength(36)
+    for (const source of ['() => 1', '() => new Date()'])
+      expect(() => withStamp(stampsFor(source)(), draw)).toThrow('ID in the command')
+    expect([kept(), draw()].map((id) => id.length)).toEqual([36, 36])
+  }
+})
+
+test('a program may protect Date.prototype', () => {
+  const allowWrites = (writable: boolean) =>
+    void Object.defineProperty(Date.prototype, 'constructor', { writable })
+  allowWrites(false)
+  onTestFinished(() => allowWrites(true))
+  for (const dots of ['.', '..', '...'])
+    expect(withStamp(stampWith(dots), () => Date.now())).toBe(TIME)
 })
 
 test('every server and replay gets the same values, and every command new ones', () => {
   const startedAt = Date.now()
-  const log = [1, 2].map(() => toOperation(encode(null, '')))
   const apply = (state: object) => (state as unknown[]).push([Date.now(), Math.random()])
+  const log = [1, 2].map(() => toOperation(encode(null, ''), stampsFor(apply)()))
   const [a, b] = [0, 1].map(() => {
     const store = new MachineStore({ name: 'a', initial: [], apply }, encode([], ''))
     for (const [i, operation] of log.entries()) store.apply(operation, i + 1)

@@ -224,7 +224,7 @@ const STEPS: Apply[] = [
   push,
   (state) => state.items.shift(),
   (state, n: number) => push(state, Float64Array.of(n, (n - n) / 0, NaN)),
-  (state) => push(state, { at: new Date() }),
+  (state) => push(state, { at: new Date(Date.now()) }),
   (state) => push(state, new Map([[state.items[0], state.items.length]])),
   (state) => push(state, CONSTANT),
   (_, n: number) => n % 2 === 0 || (null as never as string).length,
