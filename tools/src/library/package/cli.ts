@@ -34,6 +34,7 @@ const ENTRY_POINTS = {
   'raft-testlog-viz': 'tools/src/inspect/timeline/cli.ts',
   'raft-linearizable': 'tools/src/inspect/linearizable/cli.ts',
   index: API_FILE,
+  'own-fetch': 'tools/src/library/replica/own-fetch.ts',
   ...LIBRARIES,
 }
 
@@ -67,10 +68,17 @@ const { metafile } = await build({
 for (const [name, source] of Object.entries(COPIED_FILES)) {
   copyRecursively(join(ROOT, source), join(OUT_DIR, name))
 }
+importOwnFetchFirst(join(OUT_DIR, 'lib/replica.js'))
 writeDeclarations()
 for (const name of undeclaredDependencies(metafile)) {
   process.stderr.write(`error: add ${name} to "dependencies" in the root package.json\n`)
   process.exitCode = 1
+}
+
+/** A bundle's imports, undici among them, run before the code that is bundled. */
+function importOwnFetchFirst(file: string): void {
+  const text = readFileSync(file, 'utf8')
+  writeFileSync(file, text.replace('\nimport ', "\nimport './own-fetch.js';$&"))
 }
 
 /** Inlines each page's script and stylesheet, so that users don't need esbuild. */
@@ -109,7 +117,7 @@ function writeDeclarations(): void {
     for (const file of needed) {
       cpSync(join(outDir, file), join(OUT_DIR, 'types', file))
       const text = readFileSync(join(outDir, file), 'utf8')
-      for (const [, path = ''] of text.matchAll(/from ['"](\..*)['"]/g))
+      for (const [, path = ''] of text.matchAll(/(?:from|import) ['"](\..*)['"]/g))
         needed.add(declarationOf(join(dirname(file), path)))
     }
   } finally {

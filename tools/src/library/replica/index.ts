@@ -1,4 +1,5 @@
 /** `raft-tutorial/replica`: a part 7 server in your program, running your state machine. */
+import './own-fetch.ts'
 import { EventEmitter, once, setMaxListeners } from 'node:events'
 import { NotDone } from '../../../../part7/src/client.ts'
 import { startServer } from '../../../../part7/src/operation/node/serve.ts'

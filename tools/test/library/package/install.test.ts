@@ -114,4 +114,10 @@ for (const source of ['a tarball', 'a git URL'])
     run(home, tool('tsc'))
     run(home, tool('tsx'), 'examples/lock.test.ts')
     expect(run(home, tool('tsx'), 'examples/failover.ts')).toContain('returned 6')
+
+    // Node's `fetch` must still run on Node's own dispatcher.
+    const isOurs = `await import('raft-tutorial/replica')
+      const { Agent, getGlobalDispatcher } = await import('undici')
+      console.log(getGlobalDispatcher() instanceof Agent)`
+    expect(run(home, 'node', '--input-type=module', '-e', isOurs)).toBe('false\n')
   })

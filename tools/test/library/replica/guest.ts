@@ -1,5 +1,8 @@
 /** Uses both libraries, and must then end by itself, in silence. */
 import assert from 'node:assert/strict'
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
 import * as grpc from '@grpc/grpc-js'
 import { counter } from '../../../../examples/counter.ts'
 
@@ -38,4 +41,16 @@ await assert.rejects(
   simulate(counter, { command: () => 1, invariant: () => false, outDir: first.data }),
   /\.html/,
 )
+// It has left `fetch` alone too. On undici 7's dispatcher, Node 20's rejects this.
+const echo = createServer((request, response) => request.pipe(response))
+await once(echo.listen(0, '127.0.0.1'), 'listening')
+const response = await fetch(
+  `http://127.0.0.1:${(echo.address() as AddressInfo).port}`,
+  {
+    ...{ method: 'POST', body: 'ping' },
+    headers: { 'Content-Length': '4' },
+  },
+)
+assert.equal(await response.text(), 'ping')
+echo.close()
 assert.deepEqual(listened, [])
