@@ -12,7 +12,7 @@ import { show } from '../replica/plain-data.ts'
 import { callUserCode, describeThrown, framesOf } from '../replica/thrown.ts'
 import { type Difference, firstDifference } from './difference.ts'
 import { withTimers } from './timers.ts'
-import { trapAllButDate, trapDate, withTraps } from './traps.ts'
+import { withTraps } from './traps.ts'
 
 export type UserInvariant = (state: never) => unknown
 
@@ -113,7 +113,7 @@ export class MachineChecker {
   /** The trap can change a correct command's effect, so it gets a run of its own. */
   private checkForDate(state: string, command: string, entry: string): void {
     const copy = new MachineStore(this.machine, state)
-    const [, calls] = withTimers(() => withTraps(trapDate, () => copy.execute(command)))
+    const [, calls] = withTimers(() => withTraps(() => copy.execute(command), true))
     rejectCalls(calls, entry)
   }
 
@@ -187,7 +187,7 @@ function rejectCalls([call]: readonly string[], entry: string): void {
 
 function executeApply(store: MachineStore, command: string, entry: string): Effect {
   const before = store.encodeState()
-  const [outcome, calls] = withTraps(trapAllButDate, () => store.execute(command))
+  const [outcome, calls] = withTraps(() => store.execute(command))
   rejectCalls(calls, entry)
   const problem = store.whyUnstorable()
   if (problem) {

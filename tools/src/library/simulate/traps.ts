@@ -19,13 +19,35 @@ const SOURCES: readonly (readonly [name: string, owner: object, method: string])
     .map((method) => ['Temporal.Now', TEMPORAL_NOW, method] as const),
 ]
 
-/** Installs traps that report each call. @returns the functions that remove them. */
-type Traps = (onCall: (call: string) => void) => (() => void)[]
-
-/** Runs synchronous code, and lists its calls. Every global is put back afterward. */
-export function withTraps<T>(traps: Traps, work: () => T): [result: T, calls: string[]] {
+/**
+ * Runs synchronous code, and lists each such call. Every global is put back afterward.
+ *
+ * @param trapsDate replaces `Date`, so code that tests `type === Date` goes wrong.
+ */
+export function withTraps<T>(work: () => T, trapsDate = false): [T, calls: string[]] {
   const calls: string[] = []
-  const undo = traps((call) => calls.push(call))
+  const onCall = (call: string) => void calls.push(call)
+  const reporting = (call: string): ProxyHandler<() => unknown> => ({
+    apply(original, self, args) {
+      onCall(call)
+      return Reflect.apply(original, self, args)
+    },
+  })
+  const undo = SOURCES.map(([name, owner, method]) =>
+    intercept(owner, method, reporting(`${name}.${method}()`)),
+  )
+  // The real Date stays as it is, for test runners that timestamp console output.
+  const now = new Proxy(Date.now, reporting('Date.now()'))
+  const dateTraps: ProxyHandler<() => unknown> = {
+    ...reporting('Date()'),
+    get: (original, key) => (key === 'now' ? now : Reflect.get(original, key)),
+    construct(original, args, newTarget) {
+      if (args.length === 0) onCall('new Date()')
+      return Reflect.construct(original, args, newTarget)
+    },
+  }
+  if (trapsDate) undo.push(intercept(globalThis, 'Date', dateTraps))
+  undo.push(...trapDateFormats(onCall))
   try {
     return [work(), calls]
   } finally {
@@ -33,44 +55,9 @@ export function withTraps<T>(traps: Traps, work: () => T): [result: T, calls: st
   }
 }
 
-export const trapAllButDate: Traps = (onCall) => [
-  ...SOURCES.map(([name, owner, method]) =>
-    intercept(owner, method, reporting(`${name}.${method}()`, onCall)),
-  ),
-  ...trapDateFormats(onCall),
-]
-
-/** This replaces `Date`, so code that tests `type === Date` computes something else. */
-export const trapDate: Traps = (onCall) => {
-  // The real Date stays as it is, for test runners that timestamp console output.
-  const now = new Proxy(Date.now, reporting('Date.now()', onCall))
-  return [
-    intercept(globalThis, 'Date', {
-      ...reporting('Date()', onCall),
-      get: (original, key) => (key === 'now' ? now : Reflect.get(original, key)),
-      construct(original, args, newTarget) {
-        if (args.length === 0) onCall('new Date()')
-        return Reflect.construct(original, args, newTarget)
-      },
-    }),
-  ]
-}
-
-function reporting(
-  call: string,
-  onCall: (call: string) => void,
-): ProxyHandler<() => unknown> {
-  return {
-    apply(original, self, args) {
-      onCall(call)
-      return Reflect.apply(original, self, args)
-    },
-  }
-}
-
 /** Without a date, these format the current time. */
 function trapDateFormats(onCall: (call: string) => void): (() => void)[] {
-  const ifUndated = (method: string): ProxyHandler<() => unknown> => ({
+  const reporting = (method: string): ProxyHandler<() => unknown> => ({
     apply(original, self, args) {
       if (args[0] === undefined)
         onCall(`Intl.DateTimeFormat's ${method}() without a date`)
@@ -81,12 +68,12 @@ function trapDateFormats(onCall: (call: string) => void): (() => void)[] {
   const format = Object.getOwnPropertyDescriptor(DATE_FORMAT, 'format') ?? {}
   Object.defineProperty(DATE_FORMAT, 'format', {
     get() {
-      return new Proxy(format.get?.call(this), ifUndated('format'))
+      return new Proxy(format.get?.call(this), reporting('format'))
     },
   })
   return [
     () => Object.defineProperty(DATE_FORMAT, 'format', format),
-    intercept(DATE_FORMAT, 'formatToParts', ifUndated('formatToParts')),
+    intercept(DATE_FORMAT, 'formatToParts', reporting('formatToParts')),
   ]
 }
 
