@@ -68,17 +68,14 @@ const { metafile } = await build({
 for (const [name, source] of Object.entries(COPIED_FILES)) {
   copyRecursively(join(ROOT, source), join(OUT_DIR, name))
 }
-importOwnFetchFirst(join(OUT_DIR, 'lib/replica.js'))
+// A bundle's imports, undici among them, run before the code that is bundled.
+const replica = join(OUT_DIR, 'lib/replica.js')
+const bundled = readFileSync(replica, 'utf8')
+writeFileSync(replica, bundled.replace('\nimport ', "\nimport './own-fetch.js';$&"))
 writeDeclarations()
 for (const name of undeclaredDependencies(metafile)) {
   process.stderr.write(`error: add ${name} to "dependencies" in the root package.json\n`)
   process.exitCode = 1
-}
-
-/** A bundle's imports, undici among them, run before the code that is bundled. */
-function importOwnFetchFirst(file: string): void {
-  const text = readFileSync(file, 'utf8')
-  writeFileSync(file, text.replace('\nimport ', "\nimport './own-fetch.js';$&"))
 }
 
 /** Inlines each page's script and stylesheet, so that users don't need esbuild. */
