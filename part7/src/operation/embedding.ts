@@ -24,6 +24,10 @@ export interface Embedding {
   readonly whyNoResult: (request: Request) => string | null
   readonly whyNoSnapshot: () => string | null
   readonly whyNotReady: () => string | null
+  /** Applies an entry now or later, in order. `whyNoSnapshot` leaves none waiting. */
+  readonly schedule: (applyEntry: () => void) => void
+  /** Applies the entries that are waiting, before a snapshot replaces the store. */
+  readonly flush: () => void
   /** Called once a snapshot has replaced the store. */
   readonly onRestored: () => void
 }

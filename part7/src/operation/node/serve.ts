@@ -411,8 +411,12 @@ export class KeyValueServer {
   }
 
   private apply(entry: AppliedEntry): void {
-    this.service.apply(entry)
-    const { onApply } = this.options
+    const { onApply, embedding } = this.options
+    if (!embedding) this.service.apply(entry)
+    else
+      embedding.schedule(() => {
+        if (this.raftServer.consensus.role !== 'Dead') this.service.apply(entry)
+      })
     const change = onApply && toAppliedChange(entry)
     if (change) onApply(change)
     if (entry.command === null) this.localMember.noteConfiguration()
@@ -423,6 +427,7 @@ export class KeyValueServer {
     return {
       add: (chunk) => restoration.add(chunk),
       end: (index) => {
+        this.options.embedding?.flush()
         restoration.end(index)
         // The first snapshot is restored in the constructor, before `localMember` exists.
         this.localMember?.noteConfiguration()

@@ -8,22 +8,20 @@ import {
 } from '../../../../part7/src/client.ts'
 import { realClock } from '../../../../part7/src/operation/http/transport.ts'
 import { CallQueue } from './call-queue.ts'
-import { decode, encode, encodeCommand } from './encoding.ts'
-import { ApplyError, discardIfPromise } from './machine.ts'
+import { decode, encodeCommand } from './encoding.ts'
+import { ApplyError } from './machine.ts'
 import {
   READ_BARRIER,
   type StoreEvents,
   toOperation,
   toOutcome,
 } from './machine-store.ts'
-import { withReadOnly } from './read-only.ts'
+import type { Queries, Query } from './queries.ts'
 
 export const STOPPED = 'this replica has stopped'
 
-type Query<S, T> = (state: Readonly<S>) => T
-
 export interface LocalState<S> {
-  readonly state: () => S
+  readonly queries: Queries<S>
   readonly createStamp: () => string
   readonly events: StoreEvents
   /** Why the state is wrong, or null. */
@@ -73,13 +71,6 @@ export class ReplicaClient<S, C, R> {
     }
   }
 
-  /** Runs a query on the local state as it is. @returns the encoded result. */
-  readonly readLocally = (query: Query<S, unknown>): string => {
-    const reason = this.local.whyNoResults()
-    if (reason) throw new NotDone(reason)
-    return runQuery(query, this.local.state())
-  }
-
   private async awaitBarrier(signal: AbortSignal): Promise<true> {
     await this.client.execute(READ_BARRIER, { signal })
     this.local.events.emit('read')
@@ -117,7 +108,7 @@ export class ReplicaClient<S, C, R> {
           ? new NotDone('no leader confirmed the read in time')
           : error
       })
-    return decode(this.readLocally(query)) as T
+    return decode(await this.local.queries.read(query)) as T
   }
 }
 
@@ -125,16 +116,6 @@ export class ReplicaClient<S, C, R> {
 export function checkQuery(query: unknown, method: 'read' | 'watch'): void {
   if (typeof query !== 'function')
     throw new TypeError(`\`${method}\` takes a function, such as (state) => state.count`)
-}
-
-/** @returns the encoded result. */
-export function runQuery<S>(query: Query<S, unknown>, state: S): string {
-  const result = withReadOnly(state, (view) => {
-    const value = query(view)
-    if (discardIfPromise(value)) throw new TypeError('a query must be synchronous')
-    return value
-  })
-  return encode(result, 'result')
 }
 
 /** A caller that retries in a loop would otherwise never let a timer or a socket run. */

@@ -1,10 +1,8 @@
 /** A clean stop logs a state check, so that the next replay can be compared to its end. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Report } from '../../../../part7/src/messages.ts'
-import type { LoggedChecks } from './logged-checks.ts'
-import type { CheckEntry } from './machine-store.ts'
+import type { MonitorOptions } from './local-replica.ts'
 import type { StateCheck } from './state-check.ts'
-import type { Trust } from './trust.ts'
 
 /** How long a stop waits for a quorum, besides the time that hashing takes. */
 const TIMEOUT_MS = 1_000
@@ -12,16 +10,10 @@ const POLL_MS = 1
 /** How long to wait for a hash before asking for another check. */
 const RETRY_MS = 50
 
-export interface FinalCheckOptions {
-  readonly id: number
-  readonly trust: Trust
+export interface FinalCheckOptions extends MonitorOptions {
   readonly check: StateCheck
-  readonly checks: LoggedChecks
-  readonly lastReplayedIndex: number
   readonly report: () => Report
-  readonly propose: (entry: CheckEntry) => Promise<boolean>
   readonly catchUp: (signal: AbortSignal) => Promise<void>
-  readonly transferLeadership: () => Promise<void>
 }
 
 export async function logFinalCheck(options: FinalCheckOptions): Promise<void> {
@@ -41,8 +33,7 @@ export async function logFinalCheck(options: FinalCheckOptions): Promise<void> {
     return !trust.isTrusted || (index > after && isLogged)
   }
   if (after === 0 || isDone()) return
-  if (check.isTooSlow) await options.transferLeadership()
-  const hashMs = check.dropTimeLimit()
+  const hashMs = await check.timeHashing()
   if (hashMs === null) return
   const controller = new AbortController()
   const requestCheck = async ({ signal } = controller) => {

@@ -3,7 +3,8 @@
  * shared: a constant that `apply` stores twice becomes two objects after a snapshot.
  */
 import { createHash } from 'node:crypto'
-import { kindOf } from './plain-data.ts'
+import { isObject, kindOf } from './plain-data.ts'
+import type { Steps } from './work-queue.ts'
 
 /** The longest text that stands for itself. Hashing every small object would be slow. */
 const MAX_TEXT_LENGTH = 200
@@ -11,9 +12,9 @@ const MAX_TEXT_LENGTH = 200
 const CHUNK_LENGTH = 8_000
 /** Text and bytes count as one value per this many. */
 const BYTES_PER_VALUE = 200
-/** About the fastest that we hash, so that we needn't begin a hopeless container. */
-const VALUES_PER_MS = 2_000
-const VALUES_PER_CLOCK_READ = 500
+const VALUES_PER_STEP = 500
+const BYTES_PER_STEP = 1_000_000
+const KEYS_PER_STEP = 5_000
 
 export interface StateHash {
   readonly hash: string
@@ -29,25 +30,16 @@ export interface StateHash {
 /**
  * The order of a Map or a Set counts, but not that of an object's keys.
  *
- * @param deadline on the clock of `performance.now`.
- * @returns null if that isn't enough time.
  * @throws if the state is nested too deeply, or is far from plain data.
  */
-export function hashState(state: object, deadline: number): StateHash | null {
-  const walk = new Walk(deadline)
-  try {
-    const hash = digest(walk.textOf(state, 0))
-    const { size, arraysWithNaN } = walk
-    if (arraysWithNaN.size === 0) return { hash, canonical: hash, size }
-    const again = new Walk(deadline, withUniformNaNs(arraysWithNaN))
-    return { hash, canonical: digest(again.textOf(state, 0)), size }
-  } catch (error) {
-    if (error instanceof OutOfTime) return null
-    throw error
-  }
+export function* hashState(state: object): Steps<StateHash> {
+  const walk = new Walk()
+  const hash = digest(yield* walk.textOf(state, 0))
+  const { size, arraysWithNaN } = walk
+  if (arraysWithNaN.size === 0) return { hash, canonical: hash, size }
+  const again = new Walk(withUniformNaNs(arraysWithNaN))
+  return { hash, canonical: digest(yield* again.textOf(state, 0)), size }
 }
-
-class OutOfTime extends Error {}
 
 /** Copies of the arrays' buffers, since other views and the buffer show those bits too. */
 function withUniformNaNs(arrays: Iterable<Float64Array>): Map<object, ArrayBufferLike> {
@@ -65,36 +57,26 @@ function withUniformNaNs(arrays: Iterable<Float64Array>): Map<object, ArrayBuffe
 class Walk {
   size = 0
   readonly arraysWithNaN = new Set<Float64Array>()
-  private readonly deadline: number
   /** What to read in place of a buffer. */
   private readonly substitutes: ReadonlyMap<object, ArrayBufferLike> | undefined
-  private nextClockRead = VALUES_PER_CLOCK_READ
+  private nextStepAt = VALUES_PER_STEP
   /** The depths of the objects that we are inside, and the hashes of large ones. */
   private readonly known = new Map<object, string | number>()
   /** By their number. */
-  private readonly recentKeys: { keys: string[]; sorted: string[] }[] = []
+  private readonly recentKeys: { keys: unknown[]; sorted: string[] }[] = []
 
-  constructor(deadline: number, substitutes?: ReadonlyMap<object, ArrayBufferLike>) {
-    this.deadline = deadline
+  constructor(substitutes?: ReadonlyMap<object, ArrayBufferLike>) {
     this.substitutes = substitutes
   }
 
-  textOf(value: unknown, depth: number): string {
-    if (typeof value === 'string') {
-      this.spend(value.length / BYTES_PER_VALUE)
-      // UTF-8 has no way to write a lone surrogate.
-      return value.isWellFormed() ? `${value.length}"${value}` : JSON.stringify(value)
-    }
-    if (typeof value === 'bigint') return `${value}n`
-    if (typeof value === 'function') return 'function'
-    if (typeof value !== 'object' || value === null) return String(value)
+  *textOf(value: object, depth: number): Steps<string> {
     const known = this.known.get(value)
     if (known !== undefined)
       return typeof known === 'number' ? `^${depth - known}` : known
     this.known.set(value, depth)
     const kind =
       Object.getPrototypeOf(value) === Object.prototype ? 'Object' : kindOf(value)
-    const text = `${kind}(${this.contentsOf(value, kind, depth + 1)})`
+    const text = `${kind}(${yield* this.contentsOf(value, kind, depth + 1)})`
     this.known.delete(value)
     if (text.length <= MAX_TEXT_LENGTH) return text
     const hash = `#${digest(text)}`
@@ -102,69 +84,76 @@ class Walk {
     return hash
   }
 
-  private contentsOf(value: object, kind: string, depth: number): string {
+  private primitive(value: unknown): string {
+    if (typeof value === 'bigint') return `${value}n`
+    if (typeof value === 'function') return 'function'
+    if (typeof value !== 'string') return String(value)
+    this.size += value.length / BYTES_PER_VALUE
+    // UTF-8 has no way to write a lone surrogate.
+    return value.isWellFormed() ? `${value.length}"${value}` : JSON.stringify(value)
+  }
+
+  private *contentsOf(value: object, kind: string, depth: number): Steps<string> {
     if (kind === 'Date') return String(Number(value))
-    if (kind === 'RegExp') return this.textOf(String(value), depth)
-    if (kind === 'ArrayBuffer') return this.bytes(new Uint8Array(value as ArrayBuffer))
+    if (kind === 'RegExp') return this.primitive(String(value))
+    if (kind === 'ArrayBuffer')
+      return yield* this.bytes(new Uint8Array(value as ArrayBuffer))
     if (ArrayBuffer.isView(value)) {
-      const text = this.bytes(value)
       const array = value as Float64Array
       if (kind.startsWith('Float') && array.includes(NaN)) this.arraysWithNaN.add(array)
-      return text
+      return yield* this.bytes(value)
+    }
+    const isCollection = kind === 'Map' || kind === 'Set'
+    let keys = isCollection ? [...(value as Set<unknown>).keys()] : Object.keys(value)
+    const children = isCollection ? [...(value as Set<unknown>).values()] : null
+    if (!isCollection && kind !== 'Array') {
+      // Sorting is the slowest step, and most objects have the keys of a recent one.
+      let recent = this.recentKeys[keys.length]
+      if (!recent?.keys.every((key, i) => key === keys[i]))
+        recent = { keys, sorted: yield* mergeSort(keys as string[]) }
+      this.recentKeys[keys.length] = recent
+      keys = recent.sorted
     }
     let text = kind === 'Array' ? `${(value as unknown[]).length};` : ''
-    if (kind === 'Map' || kind === 'Set') {
-      const container = value as Map<unknown, unknown>
-      this.reserve(container.size)
-      for (const [key, child] of container.entries())
-        text = this.append(text, key, child, depth)
-      return text
+    for (let i = 0; i < keys.length; i += 1) {
+      const key = keys[i]
+      const child = children ? children[i] : Reflect.get(value, key as string)
+      // The padding keeps a large object from passing for a small one.
+      if (text.length > CHUNK_LENGTH) text = digest(text).padEnd(MAX_TEXT_LENGTH)
+      text += `,${isObject(key) ? yield* this.textOf(key, depth) : this.primitive(key)}:`
+      text += isObject(child) ? yield* this.textOf(child, depth) : this.primitive(child)
+      if (++this.size < this.nextStepAt) continue
+      this.nextStepAt = this.size + VALUES_PER_STEP
+      yield
     }
-    // Even listing the keys of a huge array takes long, unless it's sparse.
-    if (Array.isArray(value) && value.length >>> 1 in value) this.reserve(value.length)
-    const keys = Object.keys(value)
-    this.reserve(keys.length)
-    for (const key of kind === 'Array' ? keys : this.sorted(keys))
-      text = this.append(text, key, (value as Record<string, unknown>)[key], depth)
     return text
   }
 
-  /** Sorting is the slowest step, and most objects have the keys of a recent one. */
-  private sorted(keys: string[]): readonly string[] {
-    const recent = this.recentKeys[keys.length]
-    if (recent?.keys.every((key, i) => key === keys[i])) return recent.sorted
-    const sorted = keys.toSorted()
-    this.recentKeys[keys.length] = { keys, sorted }
-    return sorted
-  }
-
-  private append(text: string, key: unknown, child: unknown, depth: number): string {
-    this.spend(1)
-    // The padding keeps a large object from passing for a small one.
-    const start =
-      text.length > CHUNK_LENGTH ? digest(text).padEnd(MAX_TEXT_LENGTH) : text
-    return `${start},${this.textOf(key, depth)}:${this.textOf(child, depth)}`
-  }
-
-  private bytes({ buffer, byteOffset, byteLength }: ArrayBufferView): string {
-    this.spend(byteLength / BYTES_PER_VALUE)
+  private *bytes({ buffer, byteOffset, byteLength }: ArrayBufferView): Steps<string> {
+    this.size += byteLength / BYTES_PER_VALUE
     const source = this.substitutes?.get(buffer) ?? buffer
-    return digest(new Uint8Array(source, byteOffset, byteLength))
-  }
-
-  private spend(values: number): void {
-    this.reserve(values)
-    this.size += values
-  }
-
-  /** @throws if there is no time for this many more values. */
-  private reserve(values: number): void {
-    if (this.size + values < this.nextClockRead) return
-    this.nextClockRead = this.size + VALUES_PER_CLOCK_READ
-    if (performance.now() + values / VALUES_PER_MS > this.deadline) throw new OutOfTime()
+    const bytes = new Uint8Array(source, byteOffset, byteLength)
+    const hash = createHash('sha256')
+    for (let at = 0; at < byteLength; at += BYTES_PER_STEP) {
+      if (at > 0) yield
+      hash.update(bytes.subarray(at, at + BYTES_PER_STEP))
+    }
+    return digest('', hash)
   }
 }
 
-function digest(data: string | Uint8Array): string {
-  return createHash('sha256').update(data).digest('base64url').slice(0, 22)
+function* mergeSort(keys: readonly string[]): Steps<string[]> {
+  if (keys.length <= KEYS_PER_STEP) return keys.toSorted()
+  const runs: string[][] = []
+  for (const half of [keys.slice(0, keys.length / 2), keys.slice(keys.length / 2)]) {
+    yield
+    runs.push(yield* mergeSort(half))
+  }
+  yield
+  // The built-in sort finds the two sorted runs, and only merges them.
+  return ([] as string[]).concat(...runs).sort()
+}
+
+function digest(text: string, hash = createHash('sha256')): string {
+  return hash.update(text).digest('base64url').slice(0, 22)
 }

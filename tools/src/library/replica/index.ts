@@ -2,6 +2,7 @@
 import './own-fetch.ts'
 import { EventEmitter, once, setMaxListeners } from 'node:events'
 import { NotDone } from '../../../../part7/src/client.ts'
+import { realClock } from '../../../../part7/src/operation/http/transport.ts'
 import { startServer } from '../../../../part7/src/operation/node/serve.ts'
 import { checkQuery, ReplicaClient, STOPPED } from './client.ts'
 import { encode, machineId } from './encoding.ts'
@@ -15,11 +16,13 @@ import {
 } from './machine-store.ts'
 import { Monitors } from './monitors.ts'
 import { toServeOptions, watchSignals } from './options.ts'
+import { Queries } from './queries.ts'
 import { stampsFor } from './stamp.ts'
 import { ReplicaTransport } from './transport.ts'
 import { Trust } from './trust.ts'
 import { Warnings } from './warnings.ts'
 import { watch } from './watch.ts'
+import { WorkQueue } from './work-queue.ts'
 
 export { NotDone, UnknownOutcome } from '../../../../part7/src/client.ts'
 export { ApplyError, type Machine } from './machine.ts'
@@ -31,7 +34,7 @@ export interface Replica<S extends object = object, C = unknown, R = unknown> {
    * @throws NotDone if it never takes effect, UnknownOutcome if it may, or ApplyError.
    */
   submit(command: C): Promise<R>
-  /** A linearizable read, which returns a copy. The query can't change the state. */
+  /** A linearizable read, which returns a copy. The query must not change the state. */
   read<T>(query: (state: Readonly<S>) => T): Promise<T>
   /**
    * Yields a copy of the query's result, first as `read` would, and then whenever it
@@ -46,6 +49,9 @@ export interface Replica<S extends object = object, C = unknown, R = unknown> {
   /** Resolves after `stop` or this server's removal, and rejects on a fatal error. */
   readonly stopped: Promise<void>
 }
+
+/** The replicas of one process share its event loop, so their pauses would add up. */
+const work = new WorkQueue(realClock)
 
 /** Starts one server. Resolves once it listens, which is before there is a leader. */
 export async function startReplica<S extends object, C, R>(
@@ -111,6 +117,8 @@ export async function startReplica<S extends object, C, R>(
       },
       whyNoSnapshot: () => monitors.whyNoSnapshots(),
       whyNotReady: () => trust.whyNoResults(),
+      schedule: (applyEntry) => work.inTurn(applyEntry, onFatal),
+      flush: () => work.finish(),
       onRestored() {
         trust.reset()
         events.emit('snapshot')
@@ -120,13 +128,20 @@ export async function startReplica<S extends object, C, R>(
   })
   const transport = new ReplicaTransport(server, serveOptions, warnings, onFatal)
   const state = () => (server.service.store as MachineStore).state as S
-  const local = { server, transport, events, warnings, trust, signal, state, onFatal }
-  const { submit, read, catchUp, readLocally } = new ReplicaClient<S, C, R>(transport, {
+  const whyNoResults = () => (monitors.isCaughtUp ? trust.whyNoResults() : null)
+  const local = { events, warnings, trust, signal, state, work, whyNoResults }
+  const queries = new Queries({ ...local, hasWitness: () => monitors.check.hasWitness })
+  const createStamp = stampsFor(machine.apply)
+  const client = new ReplicaClient<S, C, R>(transport, {
     ...local,
-    createStamp: stampsFor(machine.apply),
-    whyNoResults: () => (monitors.isCaughtUp ? trust.whyNoResults() : null),
+    queries,
+    createStamp,
   })
-  const monitors: Monitors = new Monitors({ ...local, catchUp }, serveOptions)
+  const { submit, read, catchUp } = client
+  const monitors: Monitors = new Monitors(
+    { ...local, server, transport, catchUp, onFatal },
+    serveOptions,
+  )
   const closed = stopping.then(async () => {
     if (!failure) await monitors.logFinalCheck().catch(onFatal)
     if (!failure) await server.handOver().catch(onFatal)
@@ -145,7 +160,7 @@ export async function startReplica<S extends object, C, R>(
       checkQuery(query, 'watch')
       return watch({
         ...{ events, catchUp, signals: [signal, ...watchSignals(options)] },
-        runQuery: () => readLocally(query),
+        runQuery: (signal) => queries.watch(query, signal),
         failure: () => failure,
       })
     },

@@ -8,15 +8,14 @@ import type {
   ServeOptions,
 } from '../../../../part7/src/operation/node/serve.ts'
 import { logFinalCheck } from './final-check.ts'
+import type { LocalReplica, MonitorOptions } from './local-replica.ts'
 import { LoggedChecks } from './logged-checks.ts'
-import { type CheckEntry, type StoreEvents, toCheckOperation } from './machine-store.ts'
+import { toCheckOperation } from './machine-store.ts'
 import { OutcomeRecord } from './outcome-record.ts'
 import { ReplayGuard } from './replay.ts'
 import { paceSnapshots } from './snapshot-pacing.ts'
 import { StateCheck } from './state-check.ts'
 import type { ReplicaTransport } from './transport.ts'
-import type { Trust } from './trust.ts'
-import type { Warnings } from './warnings.ts'
 
 const DEFAULT_MIN_ELECTION_TIMEOUT_MS = 150
 /** How long we may block the program, however patient its peers are. */
@@ -27,38 +26,28 @@ const SUSPECT_GRACE_MS = 3_000
 /** A member that has been silent for this long is no candidate for leadership. */
 const MAX_SILENCE_MS = 1_000
 
-export interface LocalReplica {
+export interface RunningReplica extends LocalReplica {
   readonly server: KeyValueServer
   readonly transport: ReplicaTransport
-  readonly events: StoreEvents
-  readonly warnings: Warnings
-  readonly trust: Trust
   /** Fires when the replica stops. */
   readonly signal: AbortSignal
-  readonly state: () => object
   readonly catchUp: (signal: AbortSignal) => Promise<void>
   readonly onFatal: (error: Error) => void
 }
 
 export class Monitors {
-  private readonly local: LocalReplica
-  private readonly options: ServeOptions
-  private readonly lastReplayedIndex: number
-  private readonly checks: LoggedChecks
+  readonly check: StateCheck
+  private readonly local: RunningReplica & MonitorOptions
   private readonly record: OutcomeRecord
   private readonly replay: ReplayGuard
-  private readonly check: StateCheck
 
-  constructor(local: LocalReplica, options: ServeOptions) {
-    this.local = local
-    this.options = options
-    const { server, events, warnings, trust, state, onFatal } = local
+  constructor(local: RunningReplica, options: ServeOptions) {
+    const { server, transport, events, onFatal } = local
     const { id, logger, timing, folder } = options
     const { consensus } = server
     const [timeoutMs = DEFAULT_MIN_ELECTION_TIMEOUT_MS] = timing?.electionTimeout ?? []
     const clock = guardClock(realClock, onFatal)
     const { snapshotIndex, lastLogIndex } = consensus.report()
-    const checks = new LoggedChecks(consensus)
     const file = join(folder, OUTCOMES_FILE)
     const record = new OutcomeRecord({
       file,
@@ -67,19 +56,19 @@ export class Monitors {
       isLeader: () => consensus.role === 'Leader',
       onError: onFatal,
     })
-    const shared = {
-      ...{ id, clock, events, trust, logger, state, propose: this.propose },
+    this.local = {
+      ...{ ...local, id, clock, logger, lastReplayedIndex: lastLogIndex },
+      checks: new LoggedChecks(consensus),
       memberIds: () => consensus.configurations.members.map((member) => member.id),
+      propose: (entry) => transport.propose(toCheckOperation(entry)),
     }
-    this.lastReplayedIndex = lastLogIndex
-    this.checks = checks
     this.record = record
     this.replay = new ReplayGuard({
-      ...{ ...shared, record, checks, lastReplayedIndex: lastLogIndex },
+      ...{ ...this.local, record },
       snapshotIndex: () => consensus.snapshots.last.index,
     })
     this.check = new StateCheck({
-      ...{ ...shared, warnings },
+      ...this.local,
       budgetMs: Math.min(timeoutMs / 3, MAX_PAUSE_MS),
       transferLeadership: (to) => this.transferLeadership(to),
     })
@@ -104,9 +93,11 @@ export class Monitors {
   }
 
   whyNoSnapshots(): string | null {
-    const { server, trust } = this.local
+    const { server, trust, work, checks } = this.local
+    // A snapshot must cover every entry that Raft has handed over.
+    if (trust.isTrusted) work.finish()
     const isUnchecked =
-      !this.replay.isCaughtUp && this.checks.last.index > server.consensus.lastApplied
+      !this.replay.isCaughtUp && checks.last.index > server.consensus.lastApplied
     return (
       trust.whyNoSnapshots() ??
       (isUnchecked ? 'this server is still replaying its log; try again soon' : null)
@@ -118,10 +109,9 @@ export class Monitors {
    * ID reaches a healthy server, even if the next one is wrong too.
    */
   passLeadershipOn(): void {
-    const { id } = this.options
-    const { configurations, reads } = this.local.server.consensus
-    const others = configurations.members
-      .map((member) => member.id)
+    const { id, memberIds, server } = this.local
+    const { reads } = server.consensus
+    const others = memberIds()
       .filter((each) => each !== id)
       .filter((each) => realClock.now() - reads.lastContact(each) < MAX_SILENCE_MS)
     const next = others.find((each) => each > id) ?? others[0]
@@ -131,17 +121,12 @@ export class Monitors {
 
   /** For a clean stop. */
   async logFinalCheck(): Promise<void> {
-    const { server, trust, catchUp } = this.local
-    const { id } = this.options
-    const { check, checks, propose, lastReplayedIndex } = this
+    const { id, server } = this.local
     const { consensus } = server
     const isIsolated = !this.replay.isCaughtUp && consensus.report().leaderId === null
     if (isIsolated || !consensus.configurations.isMember(id)) return
-    await logFinalCheck({
-      ...{ id, trust, check, checks, propose, catchUp, lastReplayedIndex },
-      report: () => consensus.report(),
-      transferLeadership: () => server.handOver(),
-    })
+    const report = () => consensus.report()
+    await logFinalCheck({ ...this.local, check: this.check, report })
   }
 
   /** Call this right before the server stops, which applies no more entries. */
@@ -152,9 +137,6 @@ export class Monitors {
     this.record.close()
   }
 
-  private readonly propose = (entry: CheckEntry): Promise<boolean> =>
-    this.local.transport.propose(toCheckOperation(entry))
-
   private transferLeadership(to: number): void {
     const { consensus, membership } = this.local.server
     if (consensus.report().isLeader) membership.transfer(to, () => {})
@@ -162,8 +144,7 @@ export class Monitors {
 
   /** Until now, a later entry could have lifted a doubt, so none has been announced. */
   private onCaughtUp(): void {
-    const { trust, warnings, events, signal } = this.local
-    const { logger } = this.options
+    const { trust, warnings, events, signal, logger } = this.local
     const announce = (text: string | null) => text && warnings.warn('wrong state', text)
     if (trust.isAccepted && trust.doubt)
       logger.warn(
@@ -178,7 +159,7 @@ export class Monitors {
     })
     trust.on('cleared', () => {
       warnings.clear('wrong state')
-      logger.info("other servers have confirmed this server's state")
+      logger.info("a state check has confirmed this server's state")
     })
     if (!trust.isTrusted)
       sleep(SUSPECT_GRACE_MS, null, { signal }).then(

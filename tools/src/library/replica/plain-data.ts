@@ -26,6 +26,10 @@ export function kindOf(value: unknown): string {
   return Object.prototype.toString.call(value).slice('[object '.length, -1)
 }
 
+export function isObject(value: unknown): value is object {
+  return typeof value === 'object' && value !== null
+}
+
 /** The keys and values in a container, in order. A Set's keys are positions. */
 export function entriesOf(value: object, kind: string): Iterable<[unknown, unknown]> {
   if (kind === 'Map') return value as Map<unknown, unknown>

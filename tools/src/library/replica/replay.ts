@@ -2,36 +2,21 @@
  * A restart replays the log since the last snapshot, perhaps with an edited `apply`. This
  * compares what the commands do now with what they did before.
  */
-import type { Logger } from 'pino'
-import type { Clock } from '../../../../part7/src/messages.ts'
 import { RateLimitedWarnings } from '../../../../part7/src/operation/warnings.ts'
-import { hashState } from './hash.ts'
-import type { LoggedChecks } from './logged-checks.ts'
-import type { CheckEntry, StoreEvents } from './machine-store.ts'
+import { hashState, type StateHash } from './hash.ts'
+import type { MonitorOptions } from './local-replica.ts'
 import type { OutcomeRecord } from './outcome-record.ts'
 import { tally } from './tally.ts'
 import { describeThrown, framesOf } from './thrown.ts'
-import type { Trust } from './trust.ts'
+import { runToEnd } from './work-queue.ts'
 
 /** Stands for this server before its restart, whose hash is evidence but has no vote. */
 const PREVIOUS_RUN_ID = -1
 const RETRY_MS = 500
 
-export interface ReplayOptions {
-  readonly id: number
-  readonly clock: Clock
-  readonly events: StoreEvents
-  readonly trust: Trust
+export interface ReplayOptions extends MonitorOptions {
   readonly record: OutcomeRecord
-  readonly checks: LoggedChecks
-  readonly logger: Logger
-  /** The last entry that was on disk at the start. */
-  readonly lastReplayedIndex: number
-  readonly state: () => object
-  readonly memberIds: () => readonly number[]
   readonly snapshotIndex: () => number
-  /** Makes one attempt, and resolves to whether the entry is known to be committed. */
-  readonly propose: (entry: CheckEntry) => Promise<boolean>
 }
 
 export class ReplayGuard {
@@ -93,12 +78,12 @@ export class ReplayGuard {
     }
   }
 
-  /** The replay already blocks the program, so this hash has no deadline. */
+  /** The replay already blocks the program, so this hash may too. */
   private compare(index: number): void {
     const { id, state, checks, trust, memberIds } = this.options
-    let own: ReturnType<typeof hashState>
+    let own: StateHash
     try {
-      own = hashState(state(), Number.POSITIVE_INFINITY)
+      own = runToEnd(hashState(state()))
     } catch {
       // The state check reports a state that can't be hashed.
       return
@@ -106,7 +91,7 @@ export class ReplayGuard {
     const logged = checks.last.reports.map((report) =>
       report.server === id ? { ...report, server: PREVIOUS_RUN_ID } : report,
     )
-    const reports = own ? [...logged, { ...own, check: index, server: id }] : logged
+    const reports = [...logged, { ...own, check: index, server: id }]
     trust.noteReplay(index, tally(reports, id, memberIds()))
   }
 

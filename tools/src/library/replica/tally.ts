@@ -10,6 +10,10 @@ export interface Tally {
   readonly isInMajority: boolean
   /** A majority of the members that has another state, or else empty. */
   readonly outvoting: readonly number[]
+  /** Whether a member has another state, which no server has accepted. */
+  readonly hasRival: boolean
+  /** The others that would be rivals if this server's state changed. */
+  readonly witnesses: readonly number[]
 }
 
 export function tally(
@@ -26,21 +30,30 @@ export function tally(
   const groups = [...new Set(votes.map(stateOf))]
     .map((state) => votes.filter((vote) => stateOf(vote) === state))
     .sort((a, b) => b.length - a.length)
+  const isMember = (id: number) => memberIds.includes(id)
   const isMajority = (ids: readonly number[]) =>
-    2 * ids.filter((id) => memberIds.includes(id)).length > memberIds.length
+    2 * ids.filter(isMember).length > memberIds.length
   const ownGroup = groups.find((group) => idsOf(group).includes(ownId))
   const ownSide = idsOf(ownGroup ?? [])
+  const agreeing = ownSide.filter((id) => id !== ownId)
+  const others = groups.filter((group) => ownGroup && group !== ownGroup)
   // In a rolling deploy, the servers that accept a new state mustn't silence the others.
-  const outvoting = groups
-    .filter((group) => ownGroup && group !== ownGroup)
+  const outvoting = others
     .map((group) => idsOf(group.filter(({ isAccepted }) => !isAccepted)))
     .find(isMajority)
+  const isUnaccepted = (group: HashReport[]) => !group.some((each) => each.isAccepted)
   return {
     sides: groups.map(idsOf),
-    agreeing: ownSide.filter((id) => id !== ownId),
+    agreeing,
     isInMajority: isMajority(ownSide),
-    outvoting: outvoting?.filter((id) => memberIds.includes(id)) ?? [],
+    outvoting: outvoting?.filter(isMember) ?? [],
+    hasRival: others.filter(isUnaccepted).flatMap(idsOf).some(isMember),
+    witnesses: isUnaccepted(ownGroup ?? []) ? agreeing : [],
   }
+}
+
+export function describeSides(sides: Tally['sides']): string {
+  return `the replicas' states differ (${sides.map(nameServers).join(' versus ')})`
 }
 
 export function nameServers(ids: readonly number[]): string {

@@ -3,8 +3,7 @@ import type { Logger } from 'pino'
 import type { ProblemKind } from '../../../../part7/src/operation/embedding.ts'
 import { escapeControls } from '../../../../part7/src/operation/print.ts'
 
-export type WarningKind =
-  ProblemKind | 'states differ' | 'outside change' | 'wrong state'
+export type WarningKind = ProblemKind | 'states differ' | 'query wrote' | 'wrong state'
 
 /** A server without a leader notices the other cluster again every few seconds. */
 const OTHER_CLUSTER_TTL_MS = 10_000

@@ -9,8 +9,8 @@ export interface WatchSource {
   readonly signals: readonly AbortSignal[]
   /** Resolves after one linearizable read, or when its signal fires. */
   readonly catchUp: (signal: AbortSignal) => Promise<void>
-  /** Returns the query's encoded result. */
-  readonly runQuery: () => string
+  /** Resolves to the query's encoded result. It may reject if its signal fires. */
+  readonly runQuery: (signal: AbortSignal) => Promise<string>
   /** The replica's fatal error, if any. */
   readonly failure: () => Error | null
 }
@@ -51,7 +51,10 @@ async function* generate<T>(
     let previous: string | undefined
     while (!signal.aborted) {
       hasChanged = false
-      const text = runQuery()
+      const text = await runQuery(signal).catch((error) => {
+        if (!signal.aborted) throw error
+      })
+      if (text === undefined || signal.aborted) break
       if (text !== previous) yield decode(text) as T
       previous = text
       if (!hasChanged) await new Promise<void>((resolve) => (wake = resolve))

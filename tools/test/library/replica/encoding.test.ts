@@ -10,6 +10,7 @@ import {
 } from '../../../src/library/replica/encoding.ts'
 import { hashState } from '../../../src/library/replica/hash.ts'
 import { MachineStore, toOperation } from '../../../src/library/replica/machine-store.ts'
+import { runToEnd } from '../../../src/library/replica/work-queue.ts'
 import { seeded } from '../../../src/sim/harness/index.ts'
 
 // If one of these strings must change, existing directories need a migration.
@@ -24,7 +25,7 @@ test('the stored format is pinned', () => {
   expect(decode(text)).toStrictEqual(value)
   // Another hash would raise false alarms during a rolling upgrade.
   expect(
-    hashState({ value, long: Array(2000).fill(text) }, Infinity)?.hash,
+    runToEnd(hashState({ value, long: Array(2000).fill(text) })).hash,
   ).toMatchInlineSnapshot(`"lpZHQibVBdBODIamkxGBNU"`)
   expect(() => decode('2:[1]')).toThrow('format version')
   expect(machineId(counter)).toMatchInlineSnapshot(`"counter:9abb615f9b20"`)
@@ -49,7 +50,7 @@ test('the stored format is pinned', () => {
   `)
 })
 
-const hashOf = (value: unknown) => hashState({ value }, Infinity)?.hash
+const hashOf = (value: unknown) => runToEnd(hashState({ value })).hash
 
 test('plain data and its hash survive encoding and UTF-8', () => {
   const data = fc.anything({
@@ -186,11 +187,17 @@ test('a hash ignores sharing and the order of fields, and nothing else', () => {
   expect(new Set(distinct.map(hashOf)).size).toBe(distinct.length)
 })
 
-test('hashing visits a shared object once, and gives up after its deadline', () => {
+test('the hash of a state that takes many steps is pinned too', () => {
+  const keys = Array.from({ length: 11_001 }, (_, i) => [`k${(i * 7919) % 11_001}`, i])
+  const bytes = new Uint8Array(2_500_000).fill(7, 1_999_999)
+  expect(hashOf([Object.fromEntries(keys), bytes, chain(990)])).toBe(
+    'w3SDh5F8sMTX-xhaJgTL5C',
+  )
+})
+
+test('hashing visits a shared object once', () => {
   const diamonds = Array.from({ length: 60 }).reduce((each) => [each, each], null)
-  expect(hashState({ diamonds }, Infinity)?.size).toBeLessThan(1000)
-  for (const big of [Array(1000).fill(0), 'x'.repeat(1e6), new Uint8Array(1e6)])
-    expect(hashState({ big }, 0)).toBeNull()
+  expect(runToEnd(hashState({ diamonds })).size).toBeLessThan(1000)
 })
 
 test('a snapshot keeps a long, deep and cyclic state as it was when it began', () => {

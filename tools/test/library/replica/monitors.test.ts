@@ -73,27 +73,53 @@ describe('the state check', () => {
   })
 
   test('needs no word from a member that is down, and picks no side of a tie', async () => {
-    const { submit, transfers } = await createCluster(push, double)
+    const { submit, transfers, verdicts } = await createCluster(push, double)
     await submit('milk')
-    expect(emitted).toEqual(Array(2).fill(expect.stringContaining('differ')))
-    expect(transfers).toEqual([])
-  })
-
-  test('two of four are no majority', async () => {
-    const { submit, transfers } = await createCluster(push, push, double, double)
-    await submit('milk')
-    expect(emitted).toHaveLength(4)
-    expect(transfers).toEqual([])
+    expect([verdicts(), transfers]).toEqual([['wrong', 'wrong'], []])
   })
 
   test('a hash that was lost is sent again', async () => {
-    const { submit, settle, unheard } = await createCluster(push, double)
+    const { submit, settle, unheard, verdicts } = await createCluster(push, double)
     unheard.add(1)
     await submit('milk')
-    expect(emitted).toEqual([expect.stringMatching(/^server 1: /)])
+    expect(verdicts()).toEqual(['ok', 'wrong'])
     unheard.clear()
     await settle()
-    expect(emitted).toHaveLength(2)
+    expect(verdicts()).toEqual(['wrong', 'wrong'])
+  })
+
+  test('has a witness only while a difference would end in a refusal', async () => {
+    const { at, submit, start, crash, members } = await createCluster(push, push)
+    const hasWitness = async () => (await submit('milk')) && at(0).check.hasWitness
+    expect(await hasWitness()).toBe(true)
+    start(1, push, { accept: true })
+    expect(await hasWitness()).toBe(false)
+    start(1, push)
+    expect(await hasWitness()).toBe(true)
+    members.delete(1)
+    expect(at(0).check.hasWitness).toBe(false)
+    members.add(1)
+    crash(1)
+    expect(await hasWitness()).toBe(false)
+  })
+
+  test('is skipped by a server that already has a later one', async () => {
+    const { at, crash, running, submit, log, settle } = await createCluster(
+      push,
+      push,
+      push,
+    )
+    const [lagging, from] = [at(2), log.length]
+    running.delete(2)
+    for (const item of ['milk', 'eggs', 'tea']) await submit(item)
+    running.set(2, lagging)
+    const to = log.length
+    for (let i = from; i < to; i += 1) lagging.store.apply(log[i] as never, i + 1)
+    await settle(100)
+    crash(2)
+    expect(log.slice(to).map((each) => STORE_LABELS.command({ ...each }))).toEqual([
+      'state check: the hash of server 2',
+    ])
   })
 
   test('a mismatch outlasts the silence of the odd server', async () => {
@@ -104,15 +130,14 @@ describe('the state check', () => {
     expect(at(0).check.trustedSize).toBeNull()
   })
 
-  test.each([
-    [[1], /^server 1: .*differ.*changed outside/m],
-    [[0, 1, 2], /^server 1: this server's state changed outside/m],
-  ])('notices a timer that sorts on %j', async (ids, message) => {
-    const { at, submit, settle } = await createCluster(push, push, push)
+  test.each([[[1]], [[0, 1, 2]]])('notices a timer that sorts on %j', async (ids) => {
+    const { at, submit, settle, running } = await createCluster(push, push, push)
     for (const item of ['milk', 'eggs']) await submit(item)
     for (const id of ids) at(id).items.sort()
     await settle()
-    expect(emitted.join('\n')).toMatch(message)
+    const hasNoticed = (id: number) =>
+      /outside `apply`/.test(`${at(id).trust.whyNoResults()}`)
+    expect([...running.keys()].filter(hasNoticed)).toEqual(ids)
   })
 
   const fail = () => {
@@ -131,15 +156,6 @@ describe('the state check', () => {
     await submit('milk')
     expect(emitted).toEqual([expect.stringContaining(problem)])
     expect(at(0).lines).toEqual([expect.stringContaining('snapshots will fail')])
-  })
-
-  test('gives up on a large state, and tells only the log', async () => {
-    const { at, start, submit, log } = await createCluster()
-    await submit(Array(1000).fill(0))
-    start(0, push, { budgetMs: 0 })
-    await submit('milk')
-    expect(at(0).lines).toEqual([expect.stringContaining('giving up')])
-    expect([log.length, emitted]).toEqual([2, []])
   })
 })
 
@@ -173,7 +189,7 @@ describe('watch', () => {
       events,
       signals: [controller.signal],
       catchUp: async () => void items.push('caught up'),
-      runQuery: () => encode(query(items), 'result'),
+      runQuery: async () => encode(query(items), 'result'),
       failure: () => null,
     })[Symbol.asyncIterator]()
     const submit = (item: unknown) => store.apply(toCommand(item), 1)

@@ -1,12 +1,13 @@
 // @module-tag slow
+/** What a checked run of a query sees, and which writes it catches. */
 import assert from 'node:assert'
-import { format, inspect, isDeepStrictEqual } from 'node:util'
+import { format, inspect, isDeepStrictEqual, types } from 'node:util'
 import { deserialize, serialize } from 'node:v8'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { runQuery } from '../../../src/library/replica/client.ts'
 import { decode, encode } from '../../../src/library/replica/encoding.ts'
 import { seeded } from '../../../src/sim/harness/index.ts'
+import { hostQueries } from './query-host.ts'
 
 const REFUSAL = /^a query can't change the state; .*toSorted.*submit a command/
 const capturedClone = structuredClone
@@ -35,7 +36,8 @@ function createState(generated: unknown = null) {
     sparse: Object.assign(Array<number>(4), { 2: 1 }),
     bare: Object.assign(Object.create(null), { job }),
     frozen: Object.freeze({ job, list: Object.freeze([job]) }),
-    frozenDate: Object.freeze({ date: job.due }),
+    sealed: Object.seal({ date: job.due }),
+    odd: JSON.parse('{ "__proto__": [1], "toString": 2 }'),
     ring,
   }
 }
@@ -61,6 +63,7 @@ const GENERIC_QUERIES: ((value: unknown, twin: unknown) => unknown)[] = [
   (x) => [Object.isFrozen(x), Object.isExtensible(x), Array.isArray(x)],
   (x) => [Object, Array, Map, Set, Date, Uint8Array].map((type) => x instanceof type),
   (x) => [ArrayBuffer.isView(x), Object.prototype.toString.call(x)],
+  (x) => [types.isProxy(x), types.isMap(x), types.isSet(x), Object.isSealed(x)],
   (x) => String(x),
   (x) => JSON.stringify(x),
   (x) => inspect([x], { depth: 5 }),
@@ -76,8 +79,7 @@ const GENERIC_QUERIES: ((value: unknown, twin: unknown) => unknown)[] = [
   (x) => assert.deepStrictEqual([x], ['something else']),
 ]
 
-/** These must not need a copy of the whole state. */
-const CHEAP_QUERIES: Query[] = [
+const READING_QUERIES: Query[] = [
   (s) => [s.count, s.jobs[1], s.map.get('key'), s.map.size, s.bytes[1]],
   (s) => [s.job === s.jobs[0], s.date === s.job.due, s.ring.next === s.ring],
   (s) => [s.jobs.indexOf(s.job), s.jobs.includes(s.bare.job), s.frozen.job === s.job],
@@ -106,9 +108,6 @@ const CHEAP_QUERIES: Query[] = [
   },
   (s) => ({ job: s.job, list: s.map.values() }),
   (s) => Object.defineProperty({ job: s.job }, 'id', { get: () => 1 }),
-]
-
-const COSTLY_QUERIES: Query[] = [
   (s) => Map.prototype.get.call(s.map, s.job),
   (s) => Object.freeze(s.frozen),
   (s) => orElse(() => structuredClone(new Error('failed', { cause: s.job })).cause),
@@ -119,13 +118,12 @@ const REFUSED_QUERIES: Query[] = [
   (s) => Object.assign(s.bare, { added: undefined }),
   (s) => Reflect.deleteProperty(s, 'count'),
   (s) => Object.defineProperty(s, 'count', { enumerable: false }),
-  (s) => Object.freeze(s.job),
   (s) => Object.setPrototypeOf(s.job, null),
   (s) => Reflect.set({}, 'count', 2, s),
   (s) => s.job.tags.sort(),
   (s) => s.jobs.pop(),
   (s) => Object.assign(s.jobs, { length: 0 }),
-  (s) => s.jobs.forEach((_job, _index, jobs) => void jobs.reverse()),
+  (s) => s.jobs.forEach((_job, _index, jobs) => void jobs.pop()),
   (s) => s.frozen.list[0]?.tags.push('c'),
   (s) => Object.getOwnPropertyDescriptor(s, 'jobs')?.value.pop(),
   (s) => Object.getOwnPropertyDescriptor(s.frozen, 'job')?.value.tags.pop(),
@@ -143,35 +141,43 @@ const REFUSED_QUERIES: Query[] = [
   (s) => s.bytes.subarray(1).fill(0),
   (s) => new DataView(s.words.buffer).setUint8(2, 0),
   (s) => structuredClone(s.count, { transfer: [s.bytes.buffer] }),
-]
-
-/** These succeed, but change only a copy. */
-const HARMLESS_QUERIES: Query[] = [
-  (s) => s.pattern.test('a'),
-  (s) =>
-    structuredClone({
-      jobs: s.jobs,
-      get last() {
-        return this.jobs.pop()
-      },
-    }),
-  (s) => Object.assign(s.date, { extra: 1 }).extra,
+  (s) => Object.assign(s.date, { extra: 1 }),
   (s) => Map.prototype.set.call(s.map, 'key', 0),
-  (s) => [capturedClone(s), s.jobs.pop(), s.date.setTime(0), s.bytes.fill(0)],
+  (s) => s.set.delete(s.job) && s.set.add(s.job),
+  (s) => Object.assign(s.sparse, { length: 9 }),
+  (s) => s.jobs.pop() && assert.fail('an error hides no write'),
 ]
 
-function outcomeOf(work: () => string): string {
+/** These leave a mark on their copy, but none on its data. */
+const MARKING_QUERIES: Query[] = [
+  (s) => s.pattern.test('a'),
+  (s) => Object.freeze(Object.assign(s.map, { clear() {} })).size,
+  (s) => [Object.isFrozen(s.job), Object.freeze(s.job)],
+  (s) => [Object.isFrozen(s.sealed), Object.freeze(s.sealed)],
+]
+
+const outcomeOf = async (work: () => unknown) => {
   try {
-    return work()
+    return await work()
   } catch (error) {
     return String(error)
   }
 }
 
-function expectSameOutcome(query: Query, generated?: unknown, name = String(query)) {
-  const expected = outcomeOf(() => encode(query(createState(generated)), 'result'))
-  const actual = outcomeOf(() => runQuery(query, createState(generated)))
-  expect(actual, name).toBe(expected)
+/** The second run gets the copy that the first one had, unless it left a mark. */
+async function expectSameOutcome(
+  query: Query,
+  generated?: unknown,
+  name = String(query),
+) {
+  const expected = await outcomeOf(() => encode(query(createState(generated)), 'result'))
+  const { queries } = hostQueries(createState(generated))
+  let runs = 0
+  for (const _ of [1, 2]) {
+    const actual = await outcomeOf(() => queries.read((s) => ++runs && query(s)))
+    expect(actual, name).toBe(expected)
+  }
+  expect(runs, name).toBe(2)
 }
 
 const fingerprint = (state: State) => [
@@ -186,53 +192,41 @@ const data = fc.anything({
   maxDepth: 3,
 })
 
-test('a query that changes nothing has the result it would have on the state itself', () => {
-  for (const query of [...CHEAP_QUERIES, ...COSTLY_QUERIES]) expectSameOutcome(query)
+test('a query that changes no data has the result it would have on the state itself', async () => {
+  for (const query of [...READING_QUERIES, ...MARKING_QUERIES])
+    await expectSameOutcome(query)
 })
 
-test.each(Object.keys(createState()) as (keyof State)[])(
-  "a query can't tell that state.%s is protected",
-  (key) => {
-    const twin = createState()[key]
+test("a query can't tell that a value is a copy", async () => {
+  for (const [key, twin] of Object.entries(createState()))
     for (const query of GENERIC_QUERIES)
-      expectSameOutcome((s) => query(s[key], twin), null, String(query))
-  },
-)
+      await expectSameOutcome(
+        (s) => query(s[key as 'job'], twin),
+        null,
+        `${key}: ${query}`,
+      )
+})
 
-test("a query can't tell that generated data is protected", () => {
-  const check = fc.property(
+test("a query can't tell that generated data is a copy", async () => {
+  const check = fc.asyncProperty(
     data,
     fc.constantFrom(...GENERIC_QUERIES),
-    (value, query) => {
+    async (value, query) => {
       const twin = createState(value).generated
-      expectSameOutcome((s) => query(s.generated, twin), value, String(query))
+      await expectSameOutcome((s) => query(s.generated, twin), value, String(query))
     },
   )
-  fc.assert(check, seeded(200))
+  await fc.assert(check, seeded(200))
 })
 
-test('an ordinary query runs once, and visits only what it asks for', () => {
-  for (const query of CHEAP_QUERIES) {
-    let runs = 0
-    outcomeOf(() => runQuery((s) => [runs++, query(s)], createState()))
-    expect(runs, String(query)).toBe(1)
+test('a query that writes is refused every time, and nobody sees the write', async () => {
+  const { state, read, lines, trust } = hostQueries(createState())
+  const expected = fingerprint(createState())
+  for (const query of [...REFUSED_QUERIES, ...REFUSED_QUERIES]) {
+    await expect(read(query), String(query)).rejects.toThrow(REFUSAL)
+    expect([fingerprint(state), await read(fingerprint)]).toEqual([expected, expected])
   }
-  const unlisted = <T extends object>(value: T) =>
-    new Proxy(value, { ownKeys: () => assert.fail('the container was copied') })
-  const state = unlisted({ list: unlisted([{ id: 1 }]) })
-  expect(decode(runQuery((s) => s.list[0], state))).toEqual({ id: 1 })
-})
-
-test('a query that would change the state is refused, or changes only a copy', () => {
-  for (const query of [...REFUSED_QUERIES, ...HARMLESS_QUERIES]) {
-    const state = createState()
-    const outcome = outcomeOf(() => runQuery(query, state)).replace('TypeError: ', '')
-    expect(outcome, String(query)).toMatch(
-      REFUSED_QUERIES.includes(query) ? REFUSAL : /^1:/,
-    )
-    expect(fingerprint(state), String(query)).toEqual(fingerprint(createState()))
-  }
-  expect(structuredClone).toBe(capturedClone)
+  expect([lines, trust.doubt]).toEqual([[], null])
 })
 
 /** Tries to change every object that it can reach. */
@@ -246,40 +240,27 @@ function vandalize(value: unknown, seen = new Set<unknown>()): void {
   orElse(() => Object.assign(value, { added: 1 }))
 }
 
-test('no query changes generated data, even through references that it keeps', () => {
-  const check = fc.property(data, (value) => {
-    const state = createState(value)
+test('no query changes generated data, even through references that it keeps', async () => {
+  const check = fc.asyncProperty(data, async (value) => {
+    const { state, read } = hostQueries(createState(value))
+    const expected = fingerprint(createState(value))
     const kept: unknown[] = []
-    runQuery((s) => kept.push(s, s.generated, s.date, s.bytes) && kept, state)
+    await read((s) => kept.push(s))
     vandalize(kept)
-    outcomeOf(() => runQuery(vandalize, state))
-    expect(fingerprint(state)).toEqual(fingerprint(createState(value)))
+    expect(await read(fingerprint)).toEqual(expected)
+    await expect(read((s) => vandalize(s))).rejects.toThrow(REFUSAL)
+    expect(fingerprint(state)).toEqual(expected)
   })
-  fc.assert(check, seeded(20))
+  await fc.assert(check, seeded(20))
 })
 
-test("a query may allocate from the pool that holds one of the state's views", () => {
+test("a query may allocate from the pool that holds one of the state's views", async () => {
   const pool = new Uint8Array(4)
-  const query = (s: { bytes: Uint8Array }) => [s.bytes[0], pool.fill(1, 2).length]
-  expect(decode(runQuery(query, { bytes: pool.subarray(0, 2) }))).toEqual([0, 4])
+  const { read } = hostQueries({ bytes: pool.subarray(0, 2) })
+  expect(await read((s) => [s.bytes[0], pool.fill(1, 2).length])).toEqual([0, 4])
 })
 
-test('a later query sees the same objects, with their current values', () => {
-  const state = createState()
-  let kept: unknown
-  const queries: Query[] = [
-    (s) => [kept === s.job, s.job.id, s.date],
-    (s) => ({ ...s.frozenDate }),
-  ]
-  const readAll = () => queries.map((query) => decode(runQuery(query, state)))
-  runQuery((s) => (kept = s.job), state)
-  readAll()
-  state.job.id = 3
-  state.date.setTime(5)
-  expect(readAll()).toEqual([[true, 3, new Date(5)], { date: new Date(5) }])
-})
-
-test("a state that can't be stored is still readable, and mostly protected", () => {
+test("a state that can't be stored is still readable, and mostly protected", async () => {
   class Cart {
     items = [2, 1]
     get sorted() {
@@ -306,11 +287,12 @@ test("a state that can't be stored is still readable, and mostly protected", () 
     ...[s.cart.sorted.sort(), s.cart instanceof Cart, s.secret.reveal()],
     ...[s.double(2), s.url.href, s.buffer.toString()],
   ]
-  const expected = query(state)
-  expect(decode(runQuery(query, state))).toEqual(expected)
-  const costly = runQuery((s) => [s.counts.get('a'), ...query(s)], state)
-  expect(decode(costly)).toEqual([0, ...expected])
-  expect(() => runQuery((s) => s.cart.items.sort(), state)).toThrow(REFUSAL)
-  expect(() => runQuery((s) => s.buffer.fill(0), state)).toThrow(REFUSAL)
-  expect(() => runQuery((s) => [s.cart], state)).toThrow('result[0] is an instance of')
+  const { read } = hostQueries(state)
+  expect(await read((s) => [s.counts.get('a'), ...query(s)])).toEqual([
+    0,
+    ...query(state),
+  ])
+  await expect(read((s) => s.cart.items.sort())).rejects.toThrow(REFUSAL)
+  await expect(read((s) => s.buffer.fill(0))).rejects.toThrow(REFUSAL)
+  await expect(read((s) => [s.cart])).rejects.toThrow('result[0] is an instance of')
 })

@@ -20,6 +20,7 @@ import { stampsFor } from '../../../src/library/replica/stamp.ts'
 import { StateCheck } from '../../../src/library/replica/state-check.ts'
 import { Trust } from '../../../src/library/replica/trust.ts'
 import { Warnings } from '../../../src/library/replica/warnings.ts'
+import { WorkQueue } from '../../../src/library/replica/work-queue.ts'
 import { tempFolder } from '../../support/temp-folder.ts'
 
 export type List = { items: unknown[] }
@@ -42,12 +43,17 @@ export function createServer(id = 0, apply: Apply = push, state = EMPTY.state) {
 }
 
 /** A cluster has at least three members. Those without an `apply` are down. */
-export async function createCluster(...applies: Apply[]) {
+export const createCluster = (...applies: Apply[]) =>
+  createClusterOf(Math.max(3, applies.length), applies)
+
+export async function createClusterOf(size: number, applies: Apply[]) {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] })
   onTestFinished(() => void vi.useRealTimers())
   const directory = tempFolder()
   const log: Operation[] = []
   const raft = { base: { index: 0, term: 0 }, log: [] as never[] }
+  const members = new Set(Array(size).keys())
+  const clock = { ...realClock, setTimeout, clearTimeout: clearTimeout as never }
   const transfers: string[] = []
   const unheard = new Set<number>()
   const running = new Map<number, ReturnType<typeof boot>>()
@@ -70,9 +76,9 @@ export async function createCluster(...applies: Apply[]) {
     const options = {
       ...{ ...server, trust, record, budgetMs, lastReplayedIndex: log.length },
       checks: new LoggedChecks(raft),
-      clock: { ...realClock, setTimeout, clearTimeout: clearTimeout as never },
+      ...{ clock, work: new WorkQueue(clock) },
       state: () => server.store.state,
-      memberIds: () => [...new Set([0, 1, 2, ...applies.keys()])],
+      memberIds: () => [...members],
       snapshotIndex: () => snapshots.get(id)?.index ?? 0,
       propose: async (entry: CheckEntry) =>
         !unheard.has(id) && !!setTimeout(() => commit(toCheckOperation(entry)), 1),
@@ -102,6 +108,7 @@ export async function createCluster(...applies: Apply[]) {
   for (const [id, apply] of applies.entries()) start(id, apply)
   await settle()
   return {
+    members,
     ...{ log, transfers, unheard, running, fileOf, commit, at, start, crash, settle },
     /** By default, it then waits for a state check. */
     submit(item: unknown, ms?: number) {

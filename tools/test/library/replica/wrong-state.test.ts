@@ -8,9 +8,16 @@ import { hashState } from '../../../src/library/replica/hash.ts'
 import { toCheckOperation } from '../../../src/library/replica/machine-store.ts'
 import { OutcomeRecord } from '../../../src/library/replica/outcome-record.ts'
 import { tally } from '../../../src/library/replica/tally.ts'
+import { runToEnd } from '../../../src/library/replica/work-queue.ts'
 import { seeded } from '../../../src/sim/harness/index.ts'
 import { tempFolder } from '../../support/temp-folder.ts'
-import { type Apply, createCluster, type List, push } from './shared-log.ts'
+import {
+  type Apply,
+  createCluster,
+  createClusterOf,
+  type List,
+  push,
+} from './shared-log.ts'
 
 const IDS = [0, 1, 2]
 const [OK = [], HELD, WRONG] = ['ok', 'held', 'wrong'].map((each) => Array(3).fill(each))
@@ -117,12 +124,65 @@ describe('a replica that is outvoted', () => {
     start(1, strict)
     expect(verdicts()).toEqual(OK)
   })
+})
 
-  test('needs a majority against it', async () => {
-    const { submit, verdicts } = await createCluster(push, push, double, double)
+describe('replicas whose states have no majority', () => {
+  const tagging = (tag: unknown) => (state: List) => push(state, tag)
+
+  test.each(['ab', 'abc', 'aabb', 'aabbc'])('all refuse, as in %s', async (tags) => {
+    const applies = [...tags].map(tagging)
+    const { submit, verdicts, at, start } = await createClusterOf(tags.length, applies)
     await submit('milk')
-    expect(verdicts()).toEqual([...OK, 'ok'])
+    // A restart changes nothing, although the replay matches the server's own hash.
+    start(0, tagging('a'))
+    expect(verdicts()).toEqual(applies.map(() => 'wrong'))
+    expect(at(0).trust.whyNoResults()).toMatch(/may be wrong.*differ \(.* versus /)
   })
+
+  test('name `new Date()` in a helper as a cause', async () => {
+    const { submit, at } = await createCluster(...IDS.map(tagging))
+    await submit('milk')
+    expect(at(0).trust.whyNoResults()).toMatch(/helper.*new Date\(Date.now\(\)\)/)
+  })
+
+  test('recover once the edit is undone', async () => {
+    const strict = rejecting(Error)
+    const { submit, start, settle, verdicts } = await createClusterOf(2, [strict, push])
+    await submit('bad')
+    expect(verdicts()).toEqual(['wrong', 'wrong'])
+    start(1, strict)
+    await settle()
+    expect(verdicts()).toEqual(['ok', 'ok'])
+  })
+
+  test('recover once a member returns and decides', async () => {
+    const { submit, start, settle, verdicts } = await createCluster(push, double)
+    await submit('milk')
+    start(2, push)
+    await settle()
+    expect(verdicts()).toEqual(['ok', 'wrong', 'ok'])
+  })
+
+  test('recover once the rival is removed', async () => {
+    const { submit, crash, settle, verdicts, members } = await createClusterOf(2, [
+      push,
+      double,
+    ])
+    await submit('milk')
+    crash(1)
+    await settle()
+    expect(verdicts()).toEqual(['wrong'])
+    members.delete(1)
+    await settle()
+    expect(verdicts()).toEqual(['ok'])
+  })
+})
+
+test('other servers’ agreement doesn’t clear one whose query wrote', async () => {
+  const { submit, at, verdicts } = await createThree()
+  at(0).trust.noteWriter('the query')
+  await submit('milk')
+  expect(verdicts()).toEqual(['wrong', 'ok', 'ok'])
 })
 
 describe('a throw in a replay that no check covers', () => {
@@ -199,7 +259,7 @@ test('a NaN’s bits raise no alarm, even against a hash without `canonical`', a
   const cluster = await createCluster(a as Apply, b as Apply, c as Apply)
   await cluster.submit('nan')
   expect([cluster.verdicts(), emitted]).toEqual([OK, []])
-  const { hash = '' } = hashState(cluster.at(1).store.state, Infinity) ?? {}
+  const { hash = '' } = runToEnd(hashState(cluster.at(1).store.state))
   IDS.forEach(cluster.crash)
   cluster.commit(toCheckOperation({}))
   const check = cluster.log.length
@@ -208,12 +268,12 @@ test('a NaN’s bits raise no alarm, even against a hash without `canonical`', a
   cluster.start(0, a as Apply)
   expect(cluster.verdicts()).toEqual(['ok'])
   // The same bits still count as agreement.
-  const own = { ...hashState(cluster.at(0).store.state, Infinity), check, server: 0 }
+  const own = { ...runToEnd(hashState(cluster.at(0).store.state)), check, server: 0 }
   const reports = [own, { check, server: 1, hash: own.hash }, { check, server: 2, hash }]
   expect(tally(reports as never, 0, IDS).sides).toEqual([[0, 1]])
   // A NaN in place of a number is still a difference.
   const canonicalOf = (...values: number[]) =>
-    hashState(Float64Array.from(values), Infinity)?.canonical
+    runToEnd(hashState(Float64Array.from(values))).canonical
   expect(
     new Set([canonicalOf(NaN, 0), canonicalOf(NaN, 1), canonicalOf(0, 0)]).size,
   ).toBe(3)
@@ -237,35 +297,89 @@ function fail(thrown: unknown): never {
   throw thrown
 }
 
-test('no healthy machine raises an alarm, whatever restarts and snapshots it sees', async () => {
-  const kinds = ['submit', 'submit', 'submit', 'crash', 'start', 'snapshot', 'wait']
+/**
+ * A rolling deploy restarts each server with new code. If that changes old commands, it
+ * takes `acceptState`, and another round without that option once the servers agree.
+ */
+test('no healthy machine is refused, whatever restarts, snapshots and deploys it sees', async () => {
+  const kinds = [
+    'submit',
+    'submit',
+    'submit',
+    'crash',
+    'start',
+    'snapshot',
+    'wait',
+    'deploy',
+  ]
   const events = fc.array(fc.tuple(fc.constantFrom(...kinds), fc.nat(100)), {
     size: 'large',
     maxLength: 60,
   })
   const steps = fc.array(fc.constantFrom(...STEPS), { minLength: 1, maxLength: 4 })
-  let held = 0
-  const property = fc.asyncProperty(steps, events, async (steps, events) => {
-    const apply: Apply = (state, n) => void steps.map((step) => step(state, n))
-    const { submit, crash, start, snapshot, settle, verdicts, running } =
-      await createCluster(apply, apply, apply)
-    for (const [kind, n] of events) {
-      const id = n % 3
-      if (kind === 'submit') await submit(n, 0)
-      if (kind === 'crash') IDS.filter((each) => each >= id).forEach(crash)
-      if (kind === 'start') start(id, apply)
-      if (kind === 'snapshot' && running.has(id)) snapshot(id)
-      if (kind === 'wait') await settle(50 * n)
+  const sizes = fc.constantFrom(2, 2, 3, 3, 4)
+  const seen = { held: 0, differed: 0, deployed: 0 }
+  const property = fc.asyncProperty(
+    steps,
+    events,
+    sizes,
+    fc.boolean(),
+    async (steps, events, size, changesState) => {
+      const before: Apply = (state, n) => void steps.map((step) => step(state, n))
+      const after: Apply = (state, n) => {
+        if (changesState) Object.assign(state, { tags: [] })
+        before(state, n)
+      }
+      const ids = [...Array(size).keys()]
+      const cluster = await createClusterOf(size, Array(size).fill(before))
+      const { submit, crash, snapshot, settle, verdicts, running } = cluster
+      const phases = ids.map(() => 'old')
+      const start = (id: number) => {
+        // An old server that missed the last check can't tell that its code is unedited.
+        if (changesState && phases.includes('accepting') && phases[id] === 'old')
+          phases[id] = 'accepting'
+        const accept = changesState && phases[id] === 'accepting'
+        cluster.start(id, phases[id] === 'old' ? before : after, { accept })
+      }
+      const startAll = () => ids.filter((id) => !running.has(id)).forEach(start)
+      const deploy = async () => {
+        if (phases.every((phase) => phase === 'accepting')) {
+          startAll()
+          // A server that loaded a snapshot gets the new field with its next command.
+          await submit(1)
+        }
+        const [from, to] = phases.includes('old')
+          ? ['old', 'accepting']
+          : ['accepting', 'new']
+        const id = phases.indexOf(from as string)
+        if (id === -1) return
+        phases[id] = to as string
+        start(id)
+      }
+      emitted = []
+      for (const [kind, n] of events) {
+        const id = n % size
+        if (kind === 'submit') await submit(n, 0)
+        if (kind === 'crash') ids.slice(id).forEach(crash)
+        if (kind === 'start') start(id)
+        if (kind === 'snapshot' && running.has(id)) snapshot(id)
+        if (kind === 'wait') await settle(50 * n)
+        if (kind === 'deploy') await deploy()
+        expect(verdicts()).not.toContain('wrong')
+        seen.held += Number(verdicts().includes('held'))
+      }
+      startAll()
+      await settle()
       expect(verdicts()).not.toContain('wrong')
-      held += Number(verdicts().includes('held'))
-    }
-    for (const id of IDS) if (!running.has(id)) start(id, apply)
-    await settle()
-    expect([verdicts(), emitted]).toEqual([OK, []])
-    IDS.forEach(crash)
-  })
-  await fc.assert(property, seeded(100))
-  expect(held).toBeGreaterThan(0)
+      if (!changesState || phases[0] === 'old')
+        expect([verdicts(), emitted]).toEqual([ids.map(() => 'ok'), []])
+      seen.differed += Number(size === 2 && emitted.length > 0)
+      seen.deployed += Number(changesState && phases.at(-1) === 'new')
+      ids.forEach(crash)
+    },
+  )
+  await fc.assert(property, seeded(150))
+  expect(Math.min(...Object.values(seen))).toBeGreaterThan(0)
 })
 
 test('a damaged record never claims what it wasn’t told', () => {
