@@ -4,7 +4,10 @@ import { PassThrough, Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { encode } from '../../../src/library/replica/encoding.ts'
-import { STORE_LABELS } from '../../../src/library/replica/machine-store.ts'
+import {
+  STORE_LABELS,
+  toCheckOperation,
+} from '../../../src/library/replica/machine-store.ts'
 import { paceSnapshots } from '../../../src/library/replica/snapshot-pacing.ts'
 import { watch } from '../../../src/library/replica/watch.ts'
 import { createCluster, createServer, type List, push, toCommand } from './shared-log.ts'
@@ -101,6 +104,15 @@ describe('the state check', () => {
     members.add(1)
     crash(1)
     expect(await hasWitness()).toBe(false)
+  })
+
+  test('hashes the state at its entry, even if that had to wait', async () => {
+    const { at, commit, log, settle, verdicts } = await createCluster(push, push, push)
+    const before = log.length
+    const entries = [toCommand('milk'), toCheckOperation({}), toCommand('eggs')]
+    void at(2).work.run({ next: () => ({ value: entries.forEach(commit), done: true }) })
+    await settle(100)
+    expect([log.length - before, verdicts()]).toEqual([6, ['ok', 'ok', 'ok']])
   })
 
   test('is skipped by a server that already has a later one', async () => {

@@ -43,6 +43,21 @@ describe('a write that slips through', () => {
   })
 })
 
+test('a busy replica checks each query once on a new copy', async () => {
+  const { query, read, command } = await busyWithWriter(false)
+  command()
+  await read((s) => s.ids.length)
+  await expect(read(query)).rejects.toThrow(REFUSAL)
+})
+
+test('a state that has shrunk is always checked again', async () => {
+  const { state, query, read, command } = await busyWithWriter(true)
+  command(() => state.ids.splice(30))
+  await read((s) => s.ids.length)
+  command()
+  await expect(read(query)).rejects.toThrow(REFUSAL)
+})
+
 test('a query that freezes its copy never gets the state', async () => {
   useTickingClock()
   const { state, read, command } = hostQueries(createState(), true)

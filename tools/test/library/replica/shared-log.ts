@@ -62,7 +62,11 @@ export async function createClusterOf(size: number, applies: Apply[]) {
   const commit = (operation: Operation) => {
     const index = log.push(operation)
     raft.log.push({ term: 1, command: JSON.stringify(operation) } as never)
-    for (const { store } of running.values()) store.apply(operation, index)
+    for (const { store, work } of running.values())
+      work.inTurn(
+        () => store.apply(operation, index),
+        (error) => void Promise.reject(error),
+      )
   }
   function boot(id: number, apply: Apply, { budgetMs = 50, accept = false }) {
     const { index: snapshotIndex, state } = snapshots.get(id) ?? EMPTY
@@ -89,7 +93,7 @@ export async function createClusterOf(size: number, applies: Apply[]) {
       server.store.apply(log[i] as Operation, i + 1)
     replay.finish()
     check.start()
-    return { ...server, trust, record, replay, check }
+    return { ...server, trust, record, replay, check, work: options.work }
   }
   const crash = (id: number) => {
     const server = running.get(id)
