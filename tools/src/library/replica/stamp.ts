@@ -27,10 +27,9 @@ const READS_DATE = /\bDate\s*\(\s*\)|\bnew\s+(\w+\.)?Date\s*([^\w\s(.$]|$)/m
  */
 export function stampsFor(apply: unknown): () => string {
   const dots = READS_DATE.test(String(apply)) ? '...' : '..'
-  return () =>
-    Math.floor(Date.now()).toString(36) +
-    dots +
-    crypto.randomInt(2 ** 48 - 1).toString(36)
+  // Small integers convert to base 36 several times faster. These have five digits.
+  const half = () => crypto.randomInt(36 ** 4, 36 ** 5).toString(36)
+  return () => Math.floor(Date.now()).toString(36) + dots + half() + half()
 }
 
 let running: {
@@ -43,7 +42,8 @@ let running: {
 const { now: realNow } = Date
 const { random: realRandom } = Math
 const { randomUUID: realRandomUUID } = crypto
-const WEB_CRYPTO: object = Object.getPrototypeOf(crypto.webcrypto)
+const WEB_CRYPTO: { randomUUID: Uuid } = Object.getPrototypeOf(crypto.webcrypto)
+type Uuid = typeof crypto.randomUUID
 
 function now(): number {
   if (!running) return realNow()
@@ -59,7 +59,7 @@ function random(): number {
 }
 
 /** An ID that followed from the log's seed could be guessed. */
-function randomUUID(options?: crypto.RandomUUIDOptions): string {
+function uuid(options?: crypto.RandomUUIDOptions): crypto.UUID {
   if (!running) return realRandomUUID(options)
   throw new Error(
     '`apply` called crypto.randomUUID(), which would give each server another ID. Call ' +
@@ -81,28 +81,36 @@ const DATE_HANDLER: ProxyHandler<DateConstructor> = {
 /** @param key an entry's key. Without a stamp, as in an old entry, the real sources stay. */
 export function withStamp<T>(key: string, work: () => T): T {
   if (!key.includes('.')) return work()
-  const dots = key.lastIndexOf('.') - key.indexOf('.') + 1
-  const undo = [swap(Date, 'now', now), swap(Math, 'random', random)]
-  if (dots !== 1)
-    for (const owner of [crypto, WEB_CRYPTO])
-      undo.push(swap(owner, 'randomUUID', randomUUID))
-  if (dots !== 2) {
-    const date = new Proxy(Date, DATE_HANDLER)
-    // This keeps `value.constructor === Date` true.
-    undo.push(swap(Date.prototype, 'constructor', date), swap(globalThis, 'Date', date))
-  }
+  const isNew = key.includes('..')
+  const replacesDate = !isNew || key.includes('...')
+  const [oldDate, oldConstructor] = [Date, Date.prototype.constructor]
+  const [oldNow, oldRandom] = [Date.now, Math.random]
+  const [oldUuid, oldWebUuid] = [crypto.randomUUID, WEB_CRYPTO.randomUUID]
+  setSources(now, random, isNew ? uuid : oldUuid, isNew ? uuid : oldWebUuid)
+  if (replacesDate) setDate(new Proxy(Date, DATE_HANDLER))
   running = { stamp: key, clockReads: 0, generator: null }
   try {
     return work()
   } finally {
     running = null
-    for (const restore of undo) restore()
+    if (replacesDate) setDate(oldDate, oldConstructor)
+    setSources(oldNow, oldRandom, oldUuid, oldWebUuid)
   }
 }
 
-/** Does nothing if the program has frozen the owner. @returns a function that undoes it. */
-function swap(owner: object, key: string, value: unknown): () => void {
-  const before = Reflect.get(owner, key)
-  Reflect.set(owner, key, value)
-  return () => Reflect.set(owner, key, before)
+function setSources(time: typeof now, draw: typeof now, id: Uuid, webId: Uuid): void {
+  try {
+    crypto.randomUUID = id
+    WEB_CRYPTO.randomUUID = webId
+    Date.now = time
+    Math.random = draw
+  } catch {
+    // The program has frozen the built-ins. `Reflect.set` would be several times slower.
+  }
+}
+
+/** The second line keeps `value.constructor === Date` true, unless that is frozen. */
+function setDate(date: DateConstructor, type: unknown = date): void {
+  Reflect.set(globalThis, 'Date', date)
+  Reflect.set(date.prototype, 'constructor', type)
 }
