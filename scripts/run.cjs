@@ -11,14 +11,12 @@
  * avoids syntax such as `?.`, and loads nothing before the check.
  */
 const [major = 0, minor = 0] = process.versions.node.split('.').map(Number)
-if (major < 20 || (major === 20 && minor < 19)) {
+if (major === 20 ? minor < 19 : major < 22 || (major === 22 && minor < 12)) {
   fail(
-    `Node 20.19 or later is needed (found: ${process.version}). ` +
+    `Node 20.19+ or 22.12+ is needed (found: ${process.version}). ` +
       'Install one from nodejs.org.',
   )
 }
-if (major === 21 || (major === 22 && minor < 2))
-  fail(`Node ${process.version} has no CRC-32. Install 22.2 or later from nodejs.org.`)
 
 const fs = require('node:fs')
 const { runMain } = require('node:module')

@@ -7,6 +7,13 @@ import { existsSync } from 'node:fs'
  * @param {string} name
  */
 export async function launch(name) {
+  // npm only warns about `engines`. The clone's launcher isn't in the package.
+  const [major = 0, minor = 0] = process.versions.node.split('.').map(Number)
+  if (major === 20 ? minor < 19 : major < 22 || (major === 22 && minor < 12)) {
+    const problem = `Node 20.19+ or 22.12+ is needed (found: ${process.version}).`
+    process.stderr.write(`${problem} Install one from nodejs.org.\n`)
+    process.exit(1)
+  }
   const program = new URL(`../../../package/lib/${name}.js`, import.meta.url)
   if (existsSync(program)) {
     await import(program.href)

@@ -207,39 +207,29 @@ test('CI fails if installing changes the lockfile', () => {
   })
 })
 
-test.each(['v18.20.8', 'v20.18.3'])('Node %s is rejected as too old', (version) => {
-  fakeNode(version)
-  expect(install()).toEqual({
-    exitCode: 1,
-    stderr:
-      `Node 20.19 or later is needed (found: ${version}). ` +
-      'Install one from nodejs.org.\n',
-  })
-})
-
-test.each(['v21.7.3', 'v22.1.0'])(
-  'Node %s is rejected for lacking CRC-32',
+test.each(['v18.20.8', 'v20.18.3', 'v21.7.3', 'v22.5.1', 'v22.11.0'])(
+  'Node %s is rejected, by the package too',
   (version) => {
     fakeNode(version)
-    const stderr = `Node ${version} has no CRC-32. Install 22.2 or later from nodejs.org.\n`
-    expect(install()).toEqual({ exitCode: 1, stderr })
+    const message = `Node 20.19+ or 22.12+ is needed (found: ${version}). Install one from nodejs.org.`
+    expect(install()).toEqual({ exitCode: 1, stderr: `${message}\n` })
+    const command = join(ROOT, 'tools/bin/package/raft-tutorial.js')
+    const run = execaSync(join(folder, 'bin/node'), [command], {
+      cwd: folder,
+      reject: false,
+    })
+    expect(run).toMatchObject({ exitCode: 1, stderr: message })
   },
 )
 
-test.each([
-  ['v22.2.0', 1],
-  ['v22.12.0', 0],
-])('Node %s gets %i warning(s), on the first run only', (version, warnings) => {
-  fakeNode(version)
-  expect(install().stderr.split('some of the tools ask for')).toHaveLength(1 + warnings)
-  expect(install()).toEqual(NO_OP)
-})
-
-test.each(['v20.19.0', 'v22.2.0', 'v100.0.0'])('Node %s is accepted', (version) => {
-  install()
-  fakeNode(version)
-  expect(install()).toEqual(NO_OP)
-})
+test.each(['v20.19.0', 'v22.12.0', 'v23.0.0', 'v100.0.0'])(
+  'Node %s is accepted',
+  (version) => {
+    install()
+    fakeNode(version)
+    expect(install()).toEqual(NO_OP)
+  },
+)
 
 test.each([
   [['scripts/run.cjs', '--unix', 'a.ts'], /^error: .*use WSL 2/],
@@ -377,6 +367,6 @@ test('every package requires the same Node version as the script', () => {
   const folders = readdirSync(ROOT).filter((name) => /^(part\d+|tools|docs)$/.test(name))
   for (const name of ['.', ...folders]) {
     const text = readFileSync(join(ROOT, name, 'package.json'), 'utf8')
-    expect(JSON.parse(text), name).toMatchObject({ engines: { node: '>=20.19' } })
+    expect(JSON.parse(text).engines.node, name).toBe('^20.19.0 || >=22.12.0')
   }
 })
