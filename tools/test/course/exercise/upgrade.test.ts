@@ -139,6 +139,27 @@ export class Waiter { answer() { return this.answer.name } }\n`,
   expect(typeErrors()).toEqual([])
 })
 
+test('a string follows the property that it names, unless other code needs it', () => {
+  const { files, typeErrors } = upgrade(
+    'part5',
+    solved(oldExercise('0939de4', 'part5')),
+    append(
+      'src/mine.ts',
+      `const seen = { answers: 0, text: 'no answers' }
+export const count = (kind: keyof typeof seen) => seen[kind]
+export const all = [count('answers'), count(\`answers\`), { "answers": 1 }.answers]
+export const tally = (kind: 'places') => ({ places: 1 })[kind]\n`,
+    ),
+    append(
+      'src/sessions.ts',
+      `import { tally } from './mine.ts'
+export const isKeep = (entry: Request) => entry.op === 'keep' && tally('places')\n`,
+    ),
+  )
+  expect(files.get('src/mine.ts')).toContain("responseCache: 0, text: 'no answers'")
+  expect(typeErrors()).toEqual([])
+})
+
 test('a learner’s name gives way to one that we have renamed ours to', () => {
   const { files, report, raft, typeErrors } = upgrade(
     'part6',

@@ -10,6 +10,7 @@ import {
   resolveImport,
   specifierFor,
 } from '../../../base/parts/imports.ts'
+import { wordsIn } from '../../../base/parts/renamed-identifiers.ts'
 import { parseLeaves } from '../../../base/source/declarations.ts'
 import { findSyntaxError } from '../../../base/source/definitions.ts'
 import { GIVEN_CODE, parseRecord, withFingerprintsOf } from '../given-code.ts'
@@ -20,7 +21,7 @@ import { mergePackageJson, mergeText } from './merge-other.ts'
 import { mapVersions, mergeSource, type Versions } from './merge-source.ts'
 import { followMovedDeclarations } from './moved-declarations.ts'
 import { findMoved, type Origins } from './origins.ts'
-import { identifierRenames, translate, wordRenames } from './translate.ts'
+import { identifierRenames, sourcesIn, translate, wordRenames } from './translate.ts'
 
 export interface UpgradeInput {
   readonly own: Files
@@ -109,22 +110,27 @@ function versionsByPath(
       ([path, { file }]) => [file, paths.get(path) as string] as const,
     ),
   ])
+  const todaysCode = sourcesIn(today.solved)
+  const added = new Map([...own].filter(([file]) => !origins.has(file)))
+  const addedWords = wordsIn(sourcesIn(added))
   const result = new Map<string, Versions<string>>()
   for (const [from, to] of paths) {
     const { original, file = from } = origins.get(from) ?? {}
     const [text = '', oldGiven = ''] = [own.get(from), original?.given.get(file)]
     const oldSolved = original?.solved.get(file) ?? oldGiven
-    const renames = new Map([
-      ...identifiers.ours,
-      ...identifiers.own,
-      ...wordRenames(text, oldSolved),
-    ])
-    // An untouched file is replaced whole.
-    const update = (code: string, path: string): string =>
-      isScript(to) && text !== oldGiven
-        ? withNewPaths(translate(code, to, renames), { from: path, to }, oldPaths, today)
-        : code
     const newGiven = today.given.get(to) ?? ''
+    const words = wordRenames(text, oldSolved)
+    const renames = new Map([...identifiers.ours, ...identifiers.own, ...words])
+    // Our code still says `op: 'keep'`, and an ordinary word changes in this file only.
+    const isFixed = (string: string) =>
+      [todaysCode, newGiven].some((code) => code.includes(`'${string}'`)) ||
+      (words.has(string) && addedWords.has(string))
+    // An untouched file is replaced whole.
+    const update = (code: string, from: string): string => {
+      if (!isScript(to) || text === oldGiven) return code
+      const translated = translate(code, to, renames, isFixed)
+      return withNewPaths(translated, { from, to }, oldPaths, today)
+    }
     const texts = {
       own: update(text, from),
       oldGiven: update(oldGiven, file),

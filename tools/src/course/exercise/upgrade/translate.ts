@@ -1,4 +1,4 @@
-/** Gives an old folder's code today's identifiers. Comments and strings stay as they are. */
+/** Gives an old folder's code today's identifiers. Comments stay as they are. */
 
 import type { Files } from '../../../base/parts/files.ts'
 import { isScript } from '../../../base/parts/imports.ts'
@@ -50,7 +50,7 @@ export function identifierRenames(
   }
 }
 
-function sourcesIn(files: Files): string {
+export function sourcesIn(files: Files): string {
   return [...files]
     .flatMap(([file, text]) => (file.startsWith('src/') ? text : []))
     .join('\n')
@@ -64,11 +64,21 @@ export function wordRenames(own: string, base: string): IdentifierMap {
   return new Map(pendingWords(`${own}\n${base}`, list ?? []).toReversed())
 }
 
-export function translate(code: string, file: string, renames: IdentifierMap): string {
+/**
+ * A string that is a whole name is renamed too, since it may select a property.
+ * @param isFixed whether code that keeps its names depends on this string.
+ */
+export function translate(
+  code: string,
+  file: string,
+  renames: IdentifierMap,
+  isFixed: (text: string) => boolean,
+): string {
   if (renames.size === 0) return code
   const edits = walk(code, file).flatMap((visit) => {
     const { node } = visit
-    const name = nameIn(visit)
+    const string = nameIn(visit) === null ? stringIn(visit, code) : null
+    const name = nameIn(visit) ?? string
     if (name === null) return []
     // Skip a `#` or a quote.
     const start = node.start + (node.type === 'Identifier' ? 0 : 1)
@@ -77,7 +87,8 @@ export function translate(code: string, file: string, renames: IdentifierMap): s
       ? renamedMember(visit, name, renames)
       : undefined
     const text = renames.get(name) ?? member
-    return text === undefined ? [] : [{ start, end: start + name.length, text }]
+    if (text === undefined || (string !== null && isFixed(string))) return []
+    return [{ start, end: start + name.length, text }]
   })
   return withRenames(code, edits)
 }
@@ -89,11 +100,17 @@ function nameIn({ node, parent }: Visit): string | null {
   return isKey && node.type === 'Literal' ? String(node.value) : null
 }
 
+function stringIn({ node }: Visit, code: string): string | null {
+  if (node.type !== 'Literal' && node.type !== 'TemplateLiteral') return null
+  return /^['"`]([\w$]+).$/.exec(code.slice(node.start, node.end))?.[1] ?? null
+}
+
 function renamedMember(
   visit: Visit,
   name: string,
   renames: IdentifierMap,
 ): string | undefined {
+  if (visit.node.type.endsWith('Literal')) return renames.get(`.${name}`)
   const outer = visit.parent?.node
   if (!outer || !('computed' in outer) || outer.computed) return undefined
   const isAccess = outer.type === 'MemberExpression'

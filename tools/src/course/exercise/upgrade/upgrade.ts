@@ -92,9 +92,9 @@ export function isOutdated(folder: string, target: Target): boolean {
   return [...origins.values()].some(({ original }) => original !== target.originals[0])
 }
 
-/** Upgrades the `src` of a temporary copy. @throws UsageError before any change. */
-export function upgradeCopiedSources(copy: string, target: Target): void {
-  if (!isOutdated(copy, target)) return
+/** Upgrades a temporary copy's `src`, if it must. @throws UsageError before any change. */
+export function upgradeCopiedSources(copy: string, target: Target): boolean {
+  if (!isOutdated(copy, target)) return false
   assertReleased(target.unavailable.filter((path) => path.includes('/src/')))
   const sources = readSources(copy, target)
   const own = new Map(sources).set(GIVEN_CODE, [...readGivenCode(copy)].join(' '))
@@ -102,6 +102,7 @@ export function upgradeCopiedSources(copy: string, target: Target): void {
   const { files } = mergeFolder({ ...target, own, origins })
   for (const file of sources.keys()) rmSync(join(copy, file))
   writeFiles(copy, files)
+  return true
 }
 
 function readSources(folder: string, target: Target): Files {
