@@ -48,9 +48,9 @@ export function copySources(
 
 function* filesBelow(dir: string, folder: string | null): Generator<[string, string]> {
   if (folder === null) return
-  const paths = ['']
+  const [paths, [student = '']] = [[''], folder.split(sep)]
   for (const path of paths) {
-    const { folders, files } = listEntries(join(dir, folder, path))
+    const { folders, files } = listEntries(join(dir, folder, path), join(dir, student))
     const own = folders.filter((name) => !FOREIGN_FOLDER.test(name))
     if (path.split(sep).length < MAX_DEPTH)
       paths.push(...own.map((name) => join(path, name)))

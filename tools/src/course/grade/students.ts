@@ -1,6 +1,6 @@
 /** Lists the students in a class's directory, which is only ever read. */
-import { existsSync, readdirSync, statSync } from 'node:fs'
-import { join } from 'node:path'
+import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs'
+import { join, sep } from 'node:path'
 
 export interface Entries {
   readonly folders: readonly string[]
@@ -37,13 +37,23 @@ const CANVAS_SUFFIX = /-(?:\d+|[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12})(?=(?:\.
 const DATE =
   /^(?:20\d\d_\d\d?_|\d\d?_\d\d?_(?:20)?\d\d(?!\d)|20\d\d[01]\d[0-3]\d_\d{1,6}_)/
 
-/** The names in a directory, sorted, without clutter. Symbolic links are followed. */
-export function listEntries(dir: string): Entries {
-  const names = readdirSync(dir)
+/** Whether a path is a folder's own or below it, once links are followed. */
+export function isInside(path: string, folder: string): boolean {
+  return join(realpathSync(path), sep).startsWith(join(realpathSync(folder), sep))
+}
+
+/**
+ * The names in a directory, sorted, without clutter.
+ * @param within symbolic links are followed, except for those that lead out of this.
+ */
+export function listEntries(dir: string, within = '/'): Entries & { links: string[] } {
+  const all = readdirSync(dir)
     .filter((name) => !CLUTTER.test(name))
     .sort(compareNames)
     .filter((name) => existsSync(join(dir, name)))
+  const names = all.filter((name) => isInside(join(dir, name), within))
   return {
+    links: all.filter((name) => !isInside(join(dir, name), within)),
     folders: names.filter((name) => statSync(join(dir, name)).isDirectory()),
     files: names.filter((name) => statSync(join(dir, name)).isFile()),
   }

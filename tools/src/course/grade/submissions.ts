@@ -1,6 +1,6 @@
 /** Finds the code to mark among whatever a student handed in. */
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs'
-import { basename, dirname, join, sep } from 'node:path'
+import { basename, dirname, join, relative, sep } from 'node:path'
 import { UsageError } from '../../base/cli/exit.ts'
 import { importedFiles, isScript } from '../../base/parts/imports.ts'
 import type { Caveats } from './mark.ts'
@@ -36,7 +36,7 @@ interface Copy {
 
 /** Enough for `exercises/partN/src` in a few folders from an archive. */
 const MAX_DEPTH = 7
-/** A copy of this repository has a tenth of this. A symbolic link can lead anywhere. */
+/** A copy of this repository has a tenth of this. */
 const MAX_FOLDERS = 3_000
 /** A larger file isn't searched for imports. */
 const MAX_SEARCHED_BYTES = 2 ** 20
@@ -51,16 +51,19 @@ export function findSubmission(
   { name, uploads }: Student,
   assignment: Assignment,
 ): Submission {
-  const { copies, archives } = uploads
+  const { copies, archives, links } = uploads
     ? searchUploads(dir, uploads, assignment)
     : searchFolder(dir, name, assignment)
   const unpack = archives.map((archive) => `${archive} needs to be unpacked`)
+  const ignored = links
+    .slice(0, 1)
+    .map((link) => `${link} is a link out of the submission, so it was ignored`)
   const work = copies.filter(({ isOursOrBackup }) => !isOursOrBackup)
   const [copy, rival] = likeliest(work.length > 0 ? work : copies, assignment.part)
   const wanted = assignment.assignedFiles.map((file) => `src/${file}`).join(' or ')
   if (!copy)
     throw new UsageError(
-      unpack.join('; ') || `found no ${wanted} for ${assignment.part}`,
+      [...unpack, ...ignored].join('; ') || `found no ${wanted} for ${assignment.part}`,
     )
   const pathOf = (each: Copy) => describePath(each, assignment)
   const several = `found several copies: ${copies.map(pathOf).join(', ')}`
@@ -68,7 +71,13 @@ export function findSubmission(
   const doubts = [...copy.versions.values()]
     .filter((paths) => paths.length > 1)
     .map((paths) => `found several versions: ${paths.join(', ')}`)
-  const doubtsIfLow = unpack
+  const doubtsIfLow = [...unpack, ...ignored]
+  // A teacher may link to work that is kept elsewhere, but an archive can make a link too.
+  const target = uploads
+    ? name
+    : relative(realpathSync(dir), realpathSync(join(dir, name)))
+  if (target !== name && !target.startsWith('.'))
+    doubts.push(`${name} is a link to ${target || 'the whole class'}`)
   if (work.length > 1) doubts.push(several)
   else if (copies.length > 1) doubtsIfLow.push(several)
   if (copy.isOursOrBackup)
@@ -86,6 +95,8 @@ export function findSubmission(
 interface Found {
   readonly copies: Copy[]
   readonly archives: string[]
+  /** Those that lead out of the submission. */
+  readonly links: string[]
 }
 
 function searchUploads(
@@ -97,12 +108,13 @@ function searchUploads(
   const copy = { folder: '', versions, isOursOrBackup: false }
   return {
     copies: keyFiles(copy, assignment).length > 0 ? [copy] : [],
+    links: [],
     archives: unopenedArchives({ folders: [], files: uploads.map(({ file }) => file) }),
   }
 }
 
 function searchFolder(dir: string, student: string, assignment: Assignment): Found {
-  const found: Found = { copies: [], archives: [] }
+  const found: Found = { copies: [], archives: [], links: [] }
   const visited = new Set<string>()
   const queue: { folder: string; depth: number; outer?: Copy }[] = [
     { folder: student, depth: 0 },
@@ -112,7 +124,8 @@ function searchFolder(dir: string, student: string, assignment: Assignment): Fou
     if (visited.has(path)) continue
     if (visited.add(path).size > MAX_FOLDERS)
       throw new UsageError(`${student} has too many folders; keep only src`)
-    const entries = listEntries(path)
+    const entries = listEntries(path, join(dir, student))
+    found.links.push(...entries.links.map((link) => join(folder, link)))
     found.archives.push(...unopenedArchives(entries).map((file) => join(folder, file)))
     const uploads = entries.files.map((file) => ({ file, name: file }))
     const versions = versionsOf(dir, folder, uploads, assignment)

@@ -101,6 +101,52 @@ test('a symbolic link to a copy is not another copy', () => {
   expect(findIn(dir)).toMatchObject({ path: 'a/src', doubts: [] })
 })
 
+test.each([
+  ['a/src', '../b/src'],
+  ['a/raft.ts', '../b/src/raft.ts'],
+  ['a/x/src', '../../ab'],
+])('a link from %s to %s is no code', (link, target) => {
+  const dir = folderWith('a/x/notes.txt|ab/raft.ts|b/src/raft.ts')
+  symlinkSync(target, join(dir, link))
+  expect(() => findIn(dir)).toThrow(`${link} is a link out of the submission`)
+})
+
+test('only links within a submission are copied, wherever the teacher keeps it', () => {
+  const files = 'a/src/raft.ts|a/src/lib/own.ts|a/shared/log.ts|key.json|b/storage.ts'
+  const [kept, dir, exercise] = [
+    folderWith(files),
+    folderWith('z/x'),
+    newFolderPath('x'),
+  ]
+  symlinkSync(join(kept, 'a'), join(dir, 'a'))
+  const links = {
+    'log.ts': '../shared/log.ts',
+    'key.json': '../../key.json',
+    'lib/storage.ts': join(kept, 'b/storage.ts'),
+    'lib/more': '../../../b',
+    'chained.json': 'key.json',
+  }
+  for (const [link, to] of Object.entries(links))
+    symlinkSync(to, join(kept, 'a/src', link))
+  const submission = findIn(dir)
+  expect(submission).toMatchObject({
+    doubts: [],
+    doubtsIfLow: [expect.stringContaining('chained.json')],
+  })
+  copySources(dir, submission, exercise)
+  expect(listFilesRecursively(join(exercise, 'src'))).toEqual([
+    'lib/own.ts',
+    'log.ts',
+    'raft.ts',
+  ])
+})
+
+test("a student's folder that is a link to a classmate's needs a look", () => {
+  const dir = folderWith('b/src/raft.ts')
+  symlinkSync('b', join(dir, 'a'))
+  expect(findIn(dir).doubts).toEqual(['a is a link to b'])
+})
+
 test('every student gets a row, and other files are reported', () => {
   const others = ['marks.csv', 'marks_2027_01_15.csv', 'old_marks_1_15_2027_v2.xlsx']
   const files = [
