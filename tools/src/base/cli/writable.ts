@@ -1,6 +1,6 @@
 /** Finds a place for caches and generated files, even in a read-only checkout. */
 import { createHash } from 'node:crypto'
-import { accessSync, constants, lstatSync, mkdirSync } from 'node:fs'
+import { accessSync, constants, cpSync, existsSync, lstatSync, mkdirSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { isSystemError, UsageError } from './exit.ts'
@@ -24,7 +24,13 @@ export function writableFolder(path: string, root = ROOT, tempDir = TEMP_DIR): s
 
 /** A writable folder for files that can be rebuilt. It may not exist yet. */
 export function cacheFolder(name: string): string {
-  return writableFolder(join('tools/dist/cache', name))
+  const path = join('tools/dist/cache', name)
+  const folder = writableFolder(path)
+  // If the checkout's own is read-only, as in the grader's sandbox, start from a copy.
+  try {
+    if (!existsSync(folder)) cpSync(join(ROOT, path), folder, { recursive: true })
+  } catch {}
+  return folder
 }
 
 /** Whether the folder can be written to, or else created. */

@@ -21,12 +21,14 @@ import { type Grade, type GradeOptions, grade } from './grade.ts'
 import { printNextSteps } from './next-steps.ts'
 import { rememberFailure } from './remember.ts'
 import { formatJUnit, printCounterexample, printGrade, printSteps } from './report.ts'
+import { sandboxFor } from './sandbox.ts'
 import { explainScoreDrop } from './score-drop.ts'
 import { SubmissionRunner } from './submission-runner.ts'
 
 interface Options {
   readonly seeds: number
   readonly class?: string
+  readonly sandbox: boolean
   readonly json: boolean
   readonly junit?: string
   readonly watch: boolean
@@ -48,8 +50,8 @@ virtual and the seeds are fixed, so the same code always gets the same grade.
 
 With --class, it runs every test on each student's own code, and prints a mark
 from 0 to 100 and a status for each. The directory has a subdirectory per
-student, or is a Canvas download. Their code runs with your rights; see "Marking
-a class" in docs/exercises.md.
+student, or is a Canvas download. Their code runs in a sandbox, which on Linux
+needs bubblewrap; see "Marking a class" in docs/exercises.md.
 
 Examples:
   npm run grade -- exercises/part1                show progress and the first
@@ -63,7 +65,7 @@ Examples:
 Exit codes:
   0  every stage passes, or --class printed its marks
   1  a stage fails
-  2  unknown exercise, directory or option`
+  2  unknown exercise, directory or option, or --class has no working sandbox`
 
 process.exitCode = await runMain(main)
 
@@ -87,6 +89,7 @@ async function main(): Promise<number> {
         "mark each student's work in this directory, and print CSV",
       ).conflicts(['json', 'junit', 'watch', 'open']),
     )
+    .option('--no-sandbox', "with --class, run students' code with your rights")
     .addHelpText('after', HELP)
     .parse()
   const options = command.opts<Options>()
@@ -97,8 +100,9 @@ async function main(): Promise<number> {
       throw new UsageError("--class doesn't run on native Windows; use WSL 2")
     const part = resolveMarkedPart(command.args[0] ?? '')
     const { formatSheet, markClass, summarize } = await import('./mark-sheet.ts')
-    const settings = { part, seeds: options.seeds, scenarioSeeds: SCENARIO_SEEDS }
-    const rows = await markClass(options.class, settings)
+    const sandbox = options.sandbox ? sandboxFor(part) : null
+    const seeds = { seeds: options.seeds, scenarioSeeds: SCENARIO_SEEDS }
+    const rows = await markClass(options.class, { part, sandbox, ...seeds })
     printVerbatim(formatSheet(rows))
     printError(summarize(rows))
     return 0

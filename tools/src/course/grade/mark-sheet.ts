@@ -14,6 +14,7 @@ import {
   type Row,
   withUntouched,
 } from './mark-student.ts'
+import { checkSandbox } from './sandbox-check.ts'
 import { listEntries, listStudents } from './students.ts'
 
 const MAX_FAILURE_CHARS = 300
@@ -26,6 +27,7 @@ export async function markClass(dir: string, options: ClassOptions): Promise<Row
     throw new UsageError(`${dir} is not a directory; ${advice}`)
   const { students, strays } = listStudents(listEntries(dir))
   if (students.length === 0) throw new UsageError(`${dir} has no submissions; ${advice}`)
+  if (options.sandbox) await checkSandbox(options.sandbox, dir)
   for (const warning of warnIfSolutionIsEdited(options.part)) printError(warning)
   printError(`marking ${pluralize(students.length, 'submission')} of ${options.part} …`)
   // One student's memory leak must not get another's process killed.

@@ -1,11 +1,12 @@
 /** Marks one student's work, in a temporary exercise. */
-import { rmSync } from 'node:fs'
+import { readdirSync, rmSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { createTempDir } from '../../base/cli/cleanup.ts'
+import { createTempDir, removeIfPossible } from '../../base/cli/cleanup.ts'
 import { isSystemError, UsageError } from '../../base/cli/exit.ts'
 import { ROOT } from '../../base/cli/root.ts'
 import { filesInSrc } from '../../base/parts/imports.ts'
 import { findEscapes } from '../../sim/diagnose/escapes.ts'
+import { workerUrl } from '../../sim/explore/worker-url.ts'
 import { makeExercise } from '../exercise/make.ts'
 import { parseSymbol, readPlan } from '../exercise/plan.ts'
 import { addSupportFiles } from '../exercise/support-files.ts'
@@ -24,14 +25,21 @@ import {
   type Results,
 } from './mark.ts'
 import { MarkingRun, type Runner } from './marking-run.ts'
+import { FROM_PART, type Sandbox } from './sandbox.ts'
 import type { Student } from './students.ts'
+import { SubmissionRunner } from './submission-runner.ts'
 import { type Assignment, findSubmission, type Submission } from './submissions.ts'
+
+const UPGRADED = 'the upgrade from an earlier release may have cost points'
+const DENIED = /\bE(?:ROFS|PERM|NETUNREACH|AI_AGAIN)\b/
 
 export interface ClassOptions {
   readonly part: string
   /** Seeds for the explorer. */
   readonly seeds: number
   readonly scenarioSeeds: number
+  /** Null runs the students' code with the teacher's rights. */
+  readonly sandbox: Sandbox | null
   /** Starts a process for the student's code. */
   readonly startRunner?: () => Runner
 }
@@ -58,7 +66,8 @@ export function withUntouched<T>(
   use: (untouched: Untouched) => Promise<T>,
 ): Promise<T> {
   const { part, scenarioSeeds } = options
-  return inTempExercise(options, async (folder, run) => {
+  // This is our own code. It fills the caches, which a sandbox can only read.
+  return inTempExercise({ ...options, sandbox: null }, async (folder, run) => {
     const { toWrite } = makeExercise({
       root: ROOT,
       part,
@@ -66,7 +75,7 @@ export function withUntouched<T>(
       stage: 1,
       force: false,
     })
-    await run.runTests(scenarioSeeds)
+    await Promise.all([run.runTests(scenarioSeeds), workerUrl('worker')])
     run.close()
     if (!isValidBaseline(run)) {
       const reason = run.doubts[0] ?? run.firstFailure
@@ -97,10 +106,11 @@ export function markStudent(
       return { ...mark, student: student.name, path, failure: '' }
     }
     let submission: Submission
+    let upgraded: string[]
     try {
       submission = findSubmission(dir, student, untouched)
       copySources(dir, submission, folder)
-      upgradeCopiedSources(folder, untouched.target)
+      upgraded = upgradeCopiedSources(folder, untouched.target) ? [UPGRADED] : []
     } catch (error) {
       if (!(error instanceof UsageError) && !isSystemError(error)) throw error
       return untested([error.message])
@@ -119,10 +129,15 @@ export function markStudent(
     }
     const missing = stubbed.map((file) => `${file} is missing, so its stubs were marked`)
     addSupportFiles(ROOT, part, folder)
+    // The teacher may keep files of their own in the part.
+    for (const name of readdirSync(folder))
+      if (!['src', ...FROM_PART].includes(name)) removeIfPossible(join(folder, name))
     await run.runTests(scenarioSeeds)
     if (isWorthExploring(untouched.results, run)) await run.explore(seeds)
     const escapes = run.stages.length > 0 ? await findUnrepeatable(folder) : []
-    const doubtsIfLow = [...submission.doubtsIfLow, ...missing, ...escapes]
+    const doubtsIfLow = [...submission.doubtsIfLow, ...upgraded, ...missing, ...escapes]
+    if (options.sandbox && DENIED.test([...run.failures.values()].join()))
+      doubtsIfLow.push('the sandbox denied this code a file or the network')
     const mark = markFor(untouched.results, run, { ...submission, doubtsIfLow })
     const failure = run.firstFailure ?? ''
     return { ...mark, student: student.name, path: submission.path, failure }
@@ -139,13 +154,14 @@ async function findUnrepeatable(folder: string): Promise<string[]> {
 
 /** @param use must create the folder. */
 async function inTempExercise<T>(
-  { part, startRunner }: ClassOptions,
+  { part, sandbox, startRunner }: ClassOptions,
   use: (folder: string, run: MarkingRun) => Promise<T>,
 ): Promise<T> {
   const tempDir = createTempDir('raft-grade-')
   const folder = join(tempDir, part)
   const location = { root: ROOT, part, exercise: part, folder }
-  const run = new MarkingRun(location, readPlan(ROOT, part), startRunner)
+  const start = () => new SubmissionRunner(undefined, sandbox && [...sandbox, folder])
+  const run = new MarkingRun(location, readPlan(ROOT, part), startRunner ?? start)
   try {
     return await use(folder, run)
   } finally {

@@ -12,7 +12,7 @@ import {
 import { testsForStage } from './grade.ts'
 import type { Results } from './mark.ts'
 import type { RunnerRequest, RunnerResponse, RunnerStopped } from './protocol.ts'
-import { SubmissionRunner } from './submission-runner.ts'
+import type { SubmissionRunner } from './submission-runner.ts'
 
 /** Each hang costs up to half a minute, so the remaining tests fail after this many. */
 const MAX_HANGS = 3
@@ -37,7 +37,7 @@ export class MarkingRun implements Results {
   constructor(
     location: ExerciseLocation,
     plan: ExercisePlan,
-    startRunner = (): Runner => new SubmissionRunner(),
+    startRunner: () => Runner,
   ) {
     this.plan = plan
     this.startRunner = startRunner

@@ -1,5 +1,5 @@
-import { type ChildProcess, fork } from 'node:child_process'
-import { existsSync, readFileSync, rmSync } from 'node:fs'
+import { type ChildProcess, spawn } from 'node:child_process'
+import { existsSync, lstatSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createTempDir, removeIfPossible } from '../../base/cli/cleanup.ts'
 import type { MutedCall } from '../../base/cli/mute-console.ts'
@@ -16,13 +16,14 @@ import {
   type RunnerResponse,
   type RunnerStopped,
 } from './protocol.ts'
+import { confinedNode, type Sandbox } from './sandbox.ts'
 
 const WORK_FILE = join(import.meta.dirname, 'work.ts')
 
 /** Enough for a stack trace. */
 const MAX_STDERR_CHARS = 4_000
-/** How Node exits on Windows when its heap is full, in place of SIGABRT. */
-const EXIT_ABORTED = 134
+/** Bubblewrap reports a signal as 128 plus its number. So does Node on Windows, for SIGABRT. */
+const isSignalCode = (code: number | null) => code !== null && code > 128 && code < 160
 
 /** Runs the student's code in a child process, so that it can be killed. */
 export class SubmissionRunner {
@@ -38,14 +39,20 @@ export class SubmissionRunner {
 
   readonly cpuLimitS: number
 
-  /** @param cpuLimitS the CPU time limit per test. */
-  constructor(cpuLimitS = CPU_LIMIT_S) {
+  /**
+   * @param cpuLimitS the CPU time limit per test.
+   * @param sandbox for someone else's code. With null, it only gets a directory of its own.
+   */
+  constructor(cpuLimitS = CPU_LIMIT_S, sandbox?: Sandbox | null) {
     this.cpuLimitS = cpuLimitS
-    const env = withoutTestSettings(process.env)
+    const { file, args, env } = sandbox
+      ? confinedNode(sandbox, this.tempDir)
+      : { file: process.execPath, args: [], env: withoutTestSettings(process.env) }
     setTempDir(this.tempDir, env)
-    this.child = fork(join(ROOT, 'tools/bin/bundled.js'), [WORK_FILE], {
-      // Don't inherit our own flags: the child needs no loader.
-      execArgv: [`--max-old-space-size=${MEMORY_LIMIT_MB}`],
+    const work = [join(ROOT, 'tools/bin/bundled.js'), WORK_FILE]
+    const heapLimit = `--max-old-space-size=${MEMORY_LIMIT_MB}`
+    this.child = spawn(file, [...args, heapLimit, ...work], {
+      cwd: sandbox === undefined ? undefined : this.tempDir,
       env: {
         ...env,
         RAFT_GRADE_AT: this.startedTestsFile,
@@ -71,8 +78,8 @@ export class SubmissionRunner {
     request: RunnerRequest,
     onProgress?: (schedules: number) => void,
   ): Promise<RunnerResponse | RunnerStopped> {
-    rmSync(this.startedTestsFile, { force: true })
-    rmSync(this.failedTestsFile, { force: true })
+    removeIfPossible(this.startedTestsFile)
+    removeIfPossible(this.failedTestsFile)
     return new Promise((resolve, reject) => {
       const onMessage = (reply: RunnerResponse | RunnerProgress) => {
         if (reply.kind === 'progress') return onProgress?.(reply.schedules)
@@ -84,9 +91,10 @@ export class SubmissionRunner {
         this.child.off('message', onMessage)
         // After a timeout, the report may be about a big loop that did finish.
         const timedOut = code === EXIT_CPU_LIMIT || code === EXIT_HUNG
-        const runaway = timedOut ? null : readRunaway(this.runawayFile)
+        const hasReport = !timedOut && isPlainFile(this.runawayFile)
+        const runaway = hasReport ? readRunaway(this.runawayFile) : null
         // Windows has no signals, but a process that kills itself leaves a report.
-        const wasKilled = signal !== null || code === EXIT_ABORTED || runaway !== null
+        const wasKilled = signal !== null || isSignalCode(code) || runaway !== null
         const reason = describeExit(code, wasKilled, this.stderrTail, this.cpuLimitS)
         const finished = readLines(this.startedTestsFile)
         const test = finished.pop() ?? null
@@ -122,8 +130,13 @@ function withoutTestSettings(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   )
 }
 
+/** Code can replace a report with a pipe, or with a link to a file of the teacher's. */
+function isPlainFile(file: string): boolean {
+  return existsSync(file) && lstatSync(file).isFile()
+}
+
 function readLines(file: string): string[] {
-  return existsSync(file) ? readFileSync(file, 'utf8').trimEnd().split('\n') : []
+  return isPlainFile(file) ? readFileSync(file, 'utf8').trimEnd().split('\n') : []
 }
 
 /** @returns null if only a bug in the grader can explain the exit. */

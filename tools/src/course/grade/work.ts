@@ -8,6 +8,7 @@ import { slashed } from '../../base/cli/platform.ts'
 import { readText } from '../../base/cli/read-text.ts'
 import { ROOT } from '../../base/cli/root.ts'
 import { workerCount } from '../../base/cli/workers.ts'
+import { cacheFolder } from '../../base/cli/writable.ts'
 import { compileSources } from '../../base/parts/compile.ts'
 import { sourceInCopy } from '../../base/parts/copy.ts'
 import { filesInSrc } from '../../base/parts/imports.ts'
@@ -100,6 +101,8 @@ async function load({
   files,
   pickFrom = [],
 }: Submission): Promise<RunnerResponse> {
+  // Unlike the usual cache, it never has a learner's code, so a sandbox may read it.
+  const cache = cacheFolder(`grade-${part}`)
   const config = {
     ...standaloneConfig(join(ROOT, part), [...files, ...pickFrom]),
     // The watchdog counts CPU time instead.
@@ -107,11 +110,14 @@ async function load({
     hookTimeout: 0,
     setupFiles: [join(import.meta.dirname, 'setup.ts')],
     disableConsoleIntercept: true,
+    experimental: { fsModuleCache: true, fsModuleCachePath: cache },
   }
   const overrides = new Map<string, string>()
   const plugins = [
     redirectSourcesPlugin(part, folder),
     guardPlugin(folder, '', overrides, needsGuards),
+    // Vite listens nowhere, but would look up "localhost", which a sandbox can't.
+    { name: 'no-lookup', config: () => ({ server: { host: '127.0.0.1' } }) },
   ]
   partTests = await PartTests.openWithConfig(config, plugins, null, overrides)
   // Vitest's listener exits, but a replay reports the student's rejection as a violation.

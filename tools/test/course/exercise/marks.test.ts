@@ -7,6 +7,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { ROOT } from '../../../src/base/cli/root.ts'
 import { makeExercise } from '../../../src/course/exercise/make.ts'
 import { ScratchRepo } from '../../repo/docs/scratch.ts'
+import { BUBBLEWRAP } from '../../support/bubblewrap.ts'
 import { quote } from '../../support/quote.ts'
 import { newFolderPath, replaceInFile, SLOW } from './copy.ts'
 
@@ -26,7 +27,7 @@ async function sheetOf(dir: string, part = 'part1'): Promise<unknown[]> {
   const env = { RAFT_UNRELIABLE_RPC: '1', RAFT_FORCE_MORE_REELECTION: '1' }
   const run = execa({ cwd: ROOT, lines: true, env })
   const { stdout, stderr } =
-    await run`npm run -s grade -- ${part} --class ${dir} --seeds 5`
+    await run`npm run -s grade -- ${part} --class ${dir} --seeds 5 ${BUBBLEWRAP ? [] : '--no-sandbox'}`
   return [...stdout, stderr.at(-1)]
 }
 

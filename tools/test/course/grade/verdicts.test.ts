@@ -5,7 +5,10 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { ROOT } from '../../../src/base/cli/root.ts'
 import type { ExercisePlan } from '../../../src/course/exercise/plan.ts'
-import { exerciseTarget } from '../../../src/course/exercise/upgrade/upgrade.ts'
+import {
+  exerciseTarget,
+  writeFiles,
+} from '../../../src/course/exercise/upgrade/upgrade.ts'
 import {
   isValidBaseline,
   isWorthExploring,
@@ -17,6 +20,7 @@ import { markStudent } from '../../../src/course/grade/mark-student.ts'
 import { MarkingRun } from '../../../src/course/grade/marking-run.ts'
 import type { RunnerRequest } from '../../../src/course/grade/protocol.ts'
 import { newFolderPath } from '../exercise/copy.ts'
+import { oldExercise } from '../exercise/old-folders.ts'
 
 const stage = (tests?: string[]) => ({
   title: '',
@@ -202,7 +206,7 @@ test('a partial submission that reads the clock is explored, and needs a look', 
       dir,
       { name: 'a', uploads: null },
       { part: 'part1', folder, files, assignedFiles, results: untouched, target },
-      { part: 'part1', seeds: 7, scenarioSeeds: 3, startRunner },
+      { part: 'part1', seeds: 7, scenarioSeeds: 3, sandbox: null, startRunner },
     )
   // None of the student's work would be tested.
   expect(await markWith(['reads.ts'])).toMatchObject({ mark: null, path: 'a' })
@@ -211,6 +215,43 @@ test('a partial submission that reads the clock is explored, and needs a look', 
   expect(row.notes.join()).toMatch(/^reads.ts is missing.*Date.now/)
   expect(requests.slice(1)).toMatchObject([{ seeds: 3 }, { kind: 'explore', seeds: 7 }])
 })
+
+test.each<[string, Script, string]>([
+  ['0939de4', { explorer: 'fails' }, 'check this'],
+  ['0939de4', {}, 'marked'],
+  ['9cd2dc6', { explorer: 'fails' }, 'marked'],
+])(
+  'code from %s with %j gets “%s”',
+  { tags: 'slow' },
+  async (release, script, status) => {
+    const [dir, folder] = [newFolderPath('class'), newFolderPath('part1')]
+    const { given, solved } = oldExercise(release, 'part1')
+    writeFiles(
+      join(dir, 'a'),
+      new Map([...solved].filter(([file]) => /^src/.test(file))),
+    )
+    writeFiles(folder, given)
+    const assignment = { part: 'part1', files: ['raft.ts'], assignedFiles: ['raft.ts'] }
+    const row = await markStudent(
+      dir,
+      { name: 'a', uploads: null },
+      {
+        ...assignment,
+        folder,
+        results: untouched,
+        target: exerciseTarget(ROOT, 'part1', folder),
+      },
+      {
+        part: 'part1',
+        seeds: 1,
+        scenarioSeeds: 1,
+        sandbox: null,
+        startRunner: () => runnerFor(script),
+      },
+    )
+    expect(row.status, row.notes.join()).toBe(status)
+  },
+)
 
 test('the sheet keeps the released columns first, and cells stay text', async () => {
   const unmarked = markFor(untouched, NOT_RUN, { doubts: ['no code'], doubtsIfLow: [] })
