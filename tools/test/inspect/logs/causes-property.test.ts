@@ -1,5 +1,5 @@
 // @module-tag slow
-/** A filter or a wrong clock may hide a cause or an outage, but never falsifies one. */
+/** A filter, a cut or a wrong clock may hide a cause or an outage, but never falsifies one. */
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { seeded } from '../../../src/sim/harness/seeded.ts'
@@ -120,6 +120,17 @@ describe.each(Object.entries(PRODUCTS))('%s', (_, product) => {
         await expectNothingFalse(faults, kept)
       },
     )
+    await fc.assert(property, seeded(runs))
+  })
+
+  testAtSizes('an excerpt makes nothing false', SIZES, async (runs) => {
+    const property = fc.asyncProperty(faultSequences, fc.nat(), (faults, start) => {
+      const lines = faultLog(product, faults)
+      const from = lines[start % lines.length]?.[1] ?? 0
+      const kept = lines.filter(([, at]) => at >= from)
+      fc.pre(kept.some(([, , msg]) => /became leader|won|leads/.test(msg)))
+      return expectNothingFalse(faults, kept)
+    })
     await fc.assert(property, seeded(runs))
   })
 

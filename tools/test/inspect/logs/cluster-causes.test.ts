@@ -181,6 +181,53 @@ describe('etcd, after server 1 led term 2 and server 2 timed out at 100 s', () =
     expect(await lastTerm(lines, asZap)).toMatchObject({ leaderlessMs: null })
   })
 
+  describe('an excerpt that begins in the reign of a leader that stalls', () => {
+    const campaign = (at: number, term: number): Line[] => [
+      etcd.timesOut(2, at, term - 1),
+      line(2, at, `became candidate at term ${term}`),
+      ...(term === 3 ? [line(2, at, `lost leader ${memberId(1)} at term 3`)] : []),
+    ]
+    const late = (at: number, duration: string): Line => [
+      1,
+      at,
+      'leader failed to send out heartbeat on time',
+      { 'exceeded-duration': duration },
+    ]
+    const causes = async (lines: Line[]) =>
+      (await summarize(lines, asZap)).flatMap(({ terms }) =>
+        terms.slice(1).map(({ cause }) => `${cause}`),
+      )
+    const won = [...campaign(100, 3), ...etcd.wins(2, 100, 3, 3).slice(1)]
+
+    test('blames the stall for a campaign that failed', async () => {
+      const lines = [
+        ...campaign(100, 3),
+        late(100.1, '950ms'),
+        line(
+          1,
+          101,
+          `[term: 2] received a MsgAppResp message with higher term from ${memberId(2)} [term: 3]`,
+        ),
+        line(1, 101, 'became follower at term 3'),
+        ...campaign(102, 4),
+        ...etcd.wins(2, 102, 4, 1, 3).slice(1),
+      ]
+      expect(await causes(lines)).toEqual([
+        expect.stringContaining('1 s late'),
+        expect.stringContaining('deposed'),
+      ])
+    })
+
+    test.each<[string, Line, boolean]>([
+      ['that ended as the leader stepped down', late(104, '5s'), true],
+      ['that was over long before', late(90, '5s'), false],
+      ['that began after', [1, 104.6, 'slow fdatasync', { took: '700ms' }], false],
+    ])('with no common clock, and a stall %s', async (_, stall, isBlamed) => {
+      const [cause = ''] = await causes([...won, stall, ...follows(1, 104, 3, 2)])
+      expect(/frozen or overloaded|slow disk/.test(cause), cause).toBe(isBlamed)
+    })
+  })
+
   test('an excerpt without the old election still names the lost leader', async () => {
     const leaderLost = line(2, 100, `lost leader ${memberId(1)} at term 2`)
     const lines = [

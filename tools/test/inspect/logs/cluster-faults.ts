@@ -48,9 +48,12 @@ const disconnects = ({ old, next, third }: Failover, at: number): Line[] =>
 const ETCD: Product = {
   format: asZap,
   boot: (id) => etcdStart(id, id / 10, 1),
-  elect: ({ next, third, term }, at, isTimeout) => [
+  elect: ({ old, next, third, term }, at, isTimeout) => [
     ...(isTimeout ? [etcd.timesOut(next, at, term - 1)] : []),
     ...etcd.wins(next, at, term),
+    ...(term > 2
+      ? [line(next, at, `lost leader ${memberId(old)} at term ${term}`)]
+      : []),
     ...follows(third, at + 0.012, term, next),
   ],
   faults: {

@@ -43,7 +43,11 @@ export class ClusterExplainer implements Explainer {
   explain(elections: readonly Election[], name: ServerName): Explanation[] {
     this.skewMs = compareClocks(this.marks.all)
     const findings: Explanation[] = []
-    let lookback: Lookback = { row: -1, leader: undefined }
+    // An excerpt may begin after the election of its first leader.
+    const [first] = elections
+    const lost = first && this.marks.lostLeaders.get(first.term - 1)
+    const leader = lost && { ...first, ...lost, row: -1, time: -Infinity }
+    let lookback: Lookback = { row: -1, leader }
     let prevLookback = lookback
     let failedCount = 0
     for (const [i, election] of elections.entries()) {

@@ -181,10 +181,13 @@ function isReplayed({ kind, server, time }: Mark, reports: readonly Mark[]): boo
 /** The leader itself measured a delay, which spans the moment when it was missed. */
 function detectStall(change: Change): Loss | undefined {
   const { reign, search } = change
-  if (change.skewMs > MAX_SKEW_MS) return undefined
-  const missedTime = Math.min(missedAt(change), stepDownMark(change)?.time ?? Infinity)
-  const latestMissedTime =
-    missedTime + (search.onset?.slackMs ?? reign.end?.slackMs ?? 0)
+  // Without a common clock, it counts if the leader woke up to find itself replaced.
+  const woke = change.skewMs > MAX_SKEW_MS ? reign.end : null
+  if (woke !== null && woke?.kind !== 'follower') return undefined
+  const missedTime =
+    woke?.time ?? Math.min(missedAt(change), stepDownMark(change)?.time ?? Infinity)
+  const slackMs = search.onset?.slackMs ?? reign.end?.slackMs ?? 0
+  const latestMissedTime = missedTime + slackMs - (woke ? MIN_STALL_MS : 0)
   const stalls = ownMarks(reign).filter(
     ({ time, stallMs = 0 }) =>
       stallMs >= MIN_STALL_MS &&

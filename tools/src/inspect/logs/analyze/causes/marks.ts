@@ -58,6 +58,8 @@ interface Server {
 
 export class Marks {
   readonly all: Mark[] = []
+  /** By term: the leader that a server lost when it timed out. */
+  readonly lostLeaders = new Map<number, { server: number; term: number }>()
   private readonly servers = new Map<number, Server>()
 
   add(line: LogLine): void {
@@ -144,6 +146,11 @@ export class Marks {
       time: loggedTime(line),
       slackMs: isTimeCoarse ? 1000 : 0,
       isPrompt: false,
+    }
+    // etcd names the leader only once the campaign has begun, perhaps in the next term.
+    if (kind === 'lostLeader' && mark.peer !== undefined) {
+      const led = server.marks.slice(-2).find((each) => each.kind === 'timeout')?.term
+      if (led) this.lostLeaders.set(led, { server: mark.peer, term: led })
     }
     server.marks.push(mark)
     if (kind === 'start' || kind === 'shutdown') server.kept.add(kind)
