@@ -110,7 +110,7 @@ async function main(): Promise<number> {
       '--pattern <regex>',
       'parse text lines with named groups, such as (?<server>\\w+)',
     )
-    .option('--all-lines', "put a server's unrecognized lines in its page too")
+    .option('--all-lines', "put a server's unused lines and fields in its page too")
     .addOption(
       new Option(
         '--compare',

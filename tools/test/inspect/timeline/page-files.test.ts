@@ -1,7 +1,9 @@
 // @module-tag slow
 import { chmodSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import fc from 'fast-check'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { seeded } from '../../../src/sim/harness/seeded.ts'
 import { runHere } from '../../support/run-here.ts'
 import { tempFolder } from '../../support/temp-folder.ts'
 import { logOf, pageOf } from './logs.ts'
@@ -113,5 +115,101 @@ describe("a server log's unrecognized lines", () => {
   test("stay in a test's output", async () => {
     const lines = ['=== RUN   TestApply', 'anything']
     expect((await pageWith(lines)).shown).toEqual(lines)
+  })
+})
+
+describe("a server log's unused fields", () => {
+  const TIME = '2025-03-01T10:00:00.000Z'
+  const LEADS = '1a1a1a1a1a1a1a1a became leader at term 7'
+  const json = (line: object) => (extra: object) => JSON.stringify({ ...extra, ...line })
+  const pairs = (extra: object) =>
+    Object.entries(extra).map(
+      ([key, value]) => `${key}=${JSON.stringify(JSON.stringify(value))}`,
+    )
+  const WRITERS: Record<string, (extra: object) => string> = {
+    'a logger': json({ time: TIME, node: 1, role: 'leader', term: 7, msg: 'leads' }),
+    'no message': json({ time: TIME, node: 1, role: 'leader', term: 7 }),
+    'nested fields': (extra) =>
+      JSON.stringify({
+        time: TIME,
+        fields: { ...extra, node: 1, role: 'leader', term: 7 },
+      }),
+    'a flag that is an object': (result) =>
+      JSON.stringify({
+        time: TIME,
+        node: 1,
+        role: 'leader',
+        term: 7,
+        msg: 'became leader',
+        result,
+      }),
+    prose: json({ time: TIME, msg: 'S1 became leader in term 7' }),
+    zap: json({ ts: TIME, caller: 'raft/raft.go:1', msg: LEADS }),
+    "zap's console": (extra) =>
+      `${TIME}\tinfo\traft/raft.go:1\t${LEADS}\t${JSON.stringify(extra)}`,
+    hclog: json({
+      '@timestamp': TIME,
+      '@module': 'nomad.raft',
+      '@message': 'election won',
+      term: 7,
+    }),
+    logrus: json({ time: TIME, msg: 'election won', tally: 2, term: 7 }),
+    logfmt: (extra) =>
+      `time=${TIME} msg="election won" term=7 tally=2 ${pairs(extra).join(' ')}`,
+  }
+
+  async function storedOf(log: string, options = {}) {
+    const { data, timeline, raw } = await pageOf(log, options)
+    const rows = Array.from({ length: timeline.rows }, (_, row) => raw.line(row))
+    return { header: JSON.stringify(data), lines: (await Promise.all(rows)).join('\n') }
+  }
+
+  test.each(Object.entries(WRITERS))('stay out of the page: %s', async (_, write) => {
+    const key = fc.constantFrom(
+      'api_token',
+      'Cookie',
+      'auth.token',
+      'user',
+      'headers',
+      'env',
+    )
+    const value = fc.constantFrom('secret', 'a "secret" b=secret', ['secret'], {
+      pin: 'secret',
+    })
+    const property = fc.asyncProperty(
+      fc.dictionary(key, value, { minKeys: 1 }),
+      async (extra) => {
+        const { header, lines } = await storedOf(write(extra))
+        expect(header + lines).not.toContain('secret')
+        expect(header).toMatch(/"term":7,"leader":"/)
+        expect(lines).toMatch(/term\W+7/)
+        expect((await storedOf(write(extra), { allLines: true })).lines).toBe(
+          write(extra),
+        )
+      },
+    )
+    await fc.assert(property, seeded(4))
+  })
+
+  const LINE = JSON.stringify({
+    time: TIME,
+    node: 1,
+    role: 'leader',
+    term: 7,
+    mine: 'kept',
+  })
+
+  test.each([
+    ['our own format', logOf({ event: 'note', server: 0, msg: 'a', mine: 'kept' }), {}],
+    ["a test's output", `=== RUN   TestElection\n${LINE}`, {}],
+    ['one that --field names', LINE, { fields: { command: 'mine' } }],
+  ])('stay in %s', async (_, log, options) => {
+    expect((await storedOf(log, options)).lines).toContain('"mine":"kept"')
+  })
+
+  test("a crash keeps its stack, but not the program's other fields", async () => {
+    const crash = { msg: 'oops', level: 'fatal', stack: 'at apply' }
+    const { lines } = await storedOf(`${LINE}\n${JSON.stringify({ ...crash, pin: 1 })}`)
+    expect(JSON.parse(lines.split('\n')[1] ?? '')).toEqual(crash)
   })
 })

@@ -6,7 +6,8 @@ const TEST_RESULT = /^(?:(?:PASS|FAIL)\s*$|(?:ok|FAIL)\s+\S+\s+[\d.([]|exit stat
 /** How Go, Rust, Python and Java report a crash, and how loggers mark one. */
 const CRASH =
   /^(?:panic|fatal error): |^goroutine \d+ .*\[|^\[signal SIG|^SIG[A-Z]+: |^WARNING: DATA RACE|\bpanicked at |^stack backtrace:|^Traceback \(|^Exception in thread /
-const CRASH_RECORD =
+export const CRASH_KEY = /^@?(?:level|severity|err|stack|traceback|exc_info)/i
+export const CRASH_RECORD =
   /"@?(?:level|levelname|severity)" ?: ?"(?:d?panic|fatal|critical)"|"(?:stack|stack_?trace|traceback|exc_info)" ?: ?"|\[(?:PANIC|FATAL)\]|^\S+ \S+ C \| |\t(?:panic|fatal)\t/i
 /** These follow the error's message, which has no fixed form. Syslog writes #011 for a tab. */
 const FRAME = /^(?:\s+|#011)(?:at \S+(?: .*)?(?:\)|:\d+)$|\S+\.(?:go|s):\d+(?: |$))/
@@ -30,6 +31,10 @@ interface Previous {
 
 export class TraceFinder {
   private readonly byFile = new Map<string, Previous>()
+
+  isTestOutput({ file }: MergedLine): boolean {
+    return this.byFile.get(file)?.isTestOutput ?? false
+  }
 
   /** @returns the lines to show: none, this one, or the one before it too. */
   take(line: MergedLine): MergedLine[] {

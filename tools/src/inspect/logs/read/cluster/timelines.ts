@@ -1,23 +1,25 @@
 /** Turns the buffered logs of all inputs into one run per cluster or test. */
 import type { RunEvent } from '../../shared/event.ts'
+import type { FormatOptions } from '../formats/format.ts'
 import { serve } from '../formats/serve.ts'
 import type { RunRegistry } from '../runs.ts'
 import { replaceAddresses } from './addresses.ts'
 import { EventConverter } from './events.ts'
 import { groupSegments } from './group.ts'
 import { missedLeaderNotes } from './leader-mentions.ts'
-import { mergeSegments } from './merge.ts'
+import { type MergedLine, mergeSegments } from './merge.ts'
 import { groupSuffix, identifyServers, ServerNumbers, timelineName } from './names.ts'
 import { TEST_LOG } from './native-events.ts'
 import { splitRecreated } from './recreated.ts'
 import { rerunNotes } from './reruns.ts'
 import { TraceFinder } from './stack-traces.ts'
 import { programOf, type Segment } from './track.ts'
+import { fieldDropper } from './used-fields.ts'
 
 const BATCH_LINES = 2000
 
-export interface TimelineOptions {
-  /** Includes the unrecognized lines of other programs' logs, which may hold secrets. */
+export interface TimelineOptions extends FormatOptions {
+  /** Includes the lines and fields of other programs that we don't use: maybe secrets. */
   readonly allLines?: boolean | undefined
 }
 
@@ -29,7 +31,7 @@ export async function addTimelines(
   segments: readonly Segment[],
   runs: RunRegistry,
   drain: () => Promise<void>,
-  { allLines = false }: TimelineOptions = {},
+  options: TimelineOptions = {},
 ): Promise<string[]> {
   replaceAddresses(segments)
   const notes = identifyServers(segments)
@@ -47,7 +49,7 @@ export async function addTimelines(
       const logs = group.map(({ origin }) => origin.container ?? origin.file)
       notes.push(`${name}: treated as a separate cluster: ${logs.join(', ')}`)
     }
-    const shiftMs = Math.round(await addTimeline(name, group, runs, drain, allLines))
+    const shiftMs = Math.round(await addTimeline(name, group, runs, drain, options))
     if (shiftMs > 0) {
       notes.push(
         `${name}: some lines are shown up to ${shiftMs} ms after their timestamps, so that effects follow their causes`,
@@ -64,19 +66,26 @@ async function addTimeline(
   group: readonly Segment[],
   runs: RunRegistry,
   drain: () => Promise<void>,
-  allLines: boolean,
+  options: TimelineOptions,
 ): Promise<number> {
   const { logFormat, test } = group[0] ?? {}
   const isNative = !logFormat
-  const showsAll = allLines || isNative || logFormat === serve || test !== undefined
+  const showsAll =
+    options.allLines || isNative || logFormat === serve || test !== undefined
   const traces = new TraceFinder()
+  const dropFields = showsAll ? undefined : fieldDropper(logFormat, options)
+  const stored = (line: MergedLine) =>
+    dropFields && !traces.isTestOutput(line) ? dropFields(line) : line
   const run = runs.begin(name, isNative ? 'raft' : 'cluster')
   const converter = new EventConverter(name, new ServerNumbers(group, run.serverNames))
   let time = -Infinity
   let shiftMs = 0
   let lineCount = 0
   let endEvent: RunEvent | undefined
-  for (const line of mergeSegments(group)) {
+  for (const whole of mergeSegments(group)) {
+    const { event: kind, clue, mayBeUnrelated } = whole.record
+    const isRecognized = (kind !== 'other' || clue) && !mayBeUnrelated
+    const line = isRecognized ? stored(whole) : whole
     const { record, bytes, file, number } = line
     time = Math.max(time, line.time)
     if (record.time === line.time)
@@ -88,11 +97,9 @@ async function addTimeline(
         event = { ...endEvent, time, msg: event.msg }
       endEvent = event
     }
-    const isRecognized =
-      (event.event !== 'other' || record.clue) && !record.mayBeUnrelated
     if (showsAll || isRecognized) run.add(event, bytes, { file, line: number })
     else {
-      const shown = traces.take(line)
+      const shown = traces.take(line).map(stored)
       for (const each of shown) run.add(converter.convert(each, time), each.bytes)
       if (shown.length === 0) run.analyzeOnly(event, bytes)
       run.leftOut += 1 - shown.length

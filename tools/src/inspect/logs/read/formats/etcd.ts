@@ -335,6 +335,7 @@ export const etcd: LogFormat = {
     // The library's messages have no quotes, tabs or attributes.
     end: /["\t]| +[a-z][\w.-]*=(?!\()| \{/,
     messageKey: 'msg',
+    keys: /^(?:error|name|took|exceeded-duration|(?:local-member|cluster|(?:removed-)?(?:remote-)?peer)-id)$/,
     isUsual(text, fields) {
       // The columns of zap's console output vary from program to program.
       if (!fields) return HEADER_PATTERN.test(text) && !text.includes('\t')

@@ -12,10 +12,13 @@ import {
   resolveFieldName,
 } from './field-names.ts'
 import type { FormatOptions } from './format.ts'
+import { toId } from './values.ts'
 
 /** Objects that describe the writer. Others, such as `args` or `peer`, may describe anyone. */
 const WRITER_PREFIX =
   /^(?:(?:fields|attrs|attributes|context|ctx|data|extra|record|span|properties|mdc|labels|meta|metadata|jsonpayload|state|status|self|node|server)\.|raft[._-]?)/i
+/** On these lines of hashicorp/raft, `server-id` is a peer. */
+const PEER_LINE = /failed to contact|updating configuration/
 const MAX_DEPTH = 5
 /** Bounds memory when a log uses data as keys. */
 const MAX_PATHS = 1000
@@ -29,7 +32,7 @@ interface FieldMeaning {
 }
 type Matches = Map<
   FieldName,
-  { readonly meaning: FieldMeaning; readonly value: unknown }
+  { readonly meaning: FieldMeaning; readonly value: unknown; readonly raw: unknown }
 >
 
 const SYNONYMS = FIELD_NAMES.map((name) => ({
@@ -50,6 +53,9 @@ function inferMeanings(path: string): FieldMeaning[] {
   }
   return []
 }
+
+export const mayNameWriter = ([key, value]: [string, unknown]): boolean =>
+  toId(value) !== undefined && inferMeanings(key)[0]?.name === 'server'
 
 const servesAs = (name: FieldName, wanted: string): boolean =>
   name === wanted || (name === 'currentTerm' && wanted === 'term')
@@ -75,8 +81,16 @@ export class FieldMapper {
     this.explicitMeanings = explicitFields(options)
   }
 
-  read(fields: Fields): FieldValues {
-    const matches: Matches = new Map()
+  /** The fields that `read` uses, by their paths. A flag uses nothing inside an object. */
+  pick(fields: Fields): Fields {
+    const [matches, used]: [Matches, Fields] = [new Map(), {}]
+    this.read(fields, matches)
+    for (const { meaning, raw, value } of matches.values())
+      used[meaning.path] = typeof raw === 'object' && value === false ? {} : raw
+    return used
+  }
+
+  read(fields: Fields, matches: Matches = new Map()): FieldValues {
     this.collect(fields, '', 1, matches)
     const values: FieldValues = Object.fromEntries(
       [...matches].map(([name, { value }]) => [name, value]),
@@ -121,6 +135,8 @@ export class FieldMapper {
   }
 
   private identifiesWriter(field: FieldMeaning, values: FieldValues): boolean {
+    if (field.path.endsWith('server-id') && PEER_LINE.test(values.msg ?? ''))
+      return false
     if (field.rank === EXPLICIT_RANK || field.path === this.serverField?.path)
       return true
     if (this.serverField && this.serverField.rank < field.rank) return false
@@ -149,7 +165,7 @@ export class FieldMapper {
         if (value === undefined) continue
         const current = matches.get(meaning.name)?.meaning
         if (current && this.rankOf(current) <= this.rankOf(meaning)) continue
-        matches.set(meaning.name, { meaning, value })
+        matches.set(meaning.name, { meaning, value, raw })
       }
       if (typeof raw !== 'object' || raw === null) continue
       const innerPrefix = `${path}.`

@@ -85,6 +85,8 @@ export interface Library {
   readonly end: RegExp
   /** The JSON field in which the parser expects a message. */
   readonly messageKey: string
+  /** Matches the names of the other fields that it uses. */
+  readonly keys: RegExp
   /** Whether the parser can read the line as it is. */
   isUsual(text: string, fields: Fields | null): boolean
 }

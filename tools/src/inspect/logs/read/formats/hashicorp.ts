@@ -2,6 +2,7 @@
 import type { ClueKind, Role } from '../../shared/event.ts'
 import type { Fields } from '../ndjson.ts'
 import { anyPrefix } from './any-prefix.ts'
+import { mayNameWriter } from './field-mapper.ts'
 import type { FormatOptions, LogFormat, LogRecord, StreamParser } from './format.ts'
 import { HashicorpNames } from './hashicorp-names.ts'
 import { DATE_TIME, parseTimestamp } from './timestamp.ts'
@@ -33,7 +34,14 @@ const VERBS = [
   'pre-vote successful|vote granted',
 ].join('|')
 const SIGNATURE =
-  /Node at \S+ \[(?:Follower|Candidate|Leader)\]|[\]:] +(?:agent\.server|nomad|storage)\.raft: |[\]:] +raft: [Ii]nitial configuration|"@module": ?"(?:[\w.]+\.raft|nomad|agent)[".]|"@message": ?"(?:entering \w+ state|initial configuration)"|election won: tally=|(?:starting election|election won)\W+term=\d+ tally=|starting election\W+last-leader/
+  /Node at \S+ \[(?:Follower|Candidate|Leader)\]|[\]:] +(?:agent\.server|nomad|storage)\.raft: |[\]:] +raft: [Ii]nitial configuration|"@module": ?"(?:[\w.]+\.raft|nomad|agent)[".]|"@message": ?"(?:entering \w+ state|initial configuration)"|election won: tally=|(?:starting election|election won)\W+term=\d+ tally=/
+/** Under another JSON logger. A student may copy the library's words, but not its keys. */
+const OWN_KEY = /^(?:leader-address|last-leader.*|tally)$/
+const TIMEOUT = /starting election\W+last-leader/
+const VERB = new RegExp(VERBS)
+/** The fields of the library's lines, and those that name an agent. */
+const KEYS =
+  /^(?:@(?:level|module)|(?:last-)?(?:leader|candidate|server|term|index)(?:-(?:id|addr|address|term|index))?|servers|follower|node|tally|needed|votesNeeded|refused|from|to|id|addr|address|target|peer|error|time|command|name|signal|config)$/
 const STARTUP_BANNER =
   /^(?:==> )?(?:Starting (?:Consul|Nomad) agent|Vault server configuration)/
 /** The name of the library's logger tells the products apart. */
@@ -134,7 +142,7 @@ function addressOf({ Address, IP, Port }: Fields): unknown {
 function toText(fields: Fields): string {
   let details = ''
   for (const [key, value] of Object.entries(fields)) {
-    if (key.startsWith('@')) continue
+    if (key.startsWith('@') || !KEYS.test(key)) continue
     const scalar = typeof value === 'object' ? addressOf((value ?? {}) as Fields) : value
     if (scalar !== undefined && typeof scalar !== 'object')
       details += ` ${key}=${scalar}`
@@ -332,7 +340,13 @@ class HashicorpParser implements StreamParser {
 
 export const hashicorp: LogFormat = {
   name: 'hashicorp/raft',
-  recognizes: (text) => SIGNATURE.test(text) || STARTUP_BANNER.test(text),
+  recognizes(text, fields, options) {
+    if (SIGNATURE.test(text) || STARTUP_BANNER.test(text)) return true
+    const entries = VERB.test(text) ? Object.entries(fields ?? {}) : []
+    // If the program names the writer, several may share the file.
+    if (options.fields?.server || entries.some(mayNameWriter)) return false
+    return TIMEOUT.test(text) || entries.some(([key]) => OWN_KEY.test(key))
+  },
   createParser: (options) => new HashicorpParser(options),
   hasAddresses: true,
   library: {
@@ -344,6 +358,7 @@ export const hashicorp: LogFormat = {
     ],
     end: /"\]/,
     messageKey: '@message',
+    keys: KEYS,
     isUsual: (text, fields) =>
       fields ? typeof fields['@message'] === 'string' : HEADER_PATTERN.test(text),
   },

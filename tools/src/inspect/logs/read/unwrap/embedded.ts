@@ -18,14 +18,15 @@ const BANNER_FIELD = /^\s*[A-Z][a-z][\w ]{0,40}: /
 const HEADERS = FORMATS.flatMap(({ library }) => library?.header.source.slice(1) ?? [])
 const LOGGER_HEADER = new RegExp(`^(?:${HEADERS.join('|')})`)
 const INNER_HEADER = new RegExp(`(?=${DAY})(?:${HEADERS.join('|')})`)
-const LOGFMT = /(?:^| )(?:msg|message)=/
-const LOGFMT_PAIR = /(?:^| )([\w.@-]+)=(?:"([^"\\]*(?:\\.[^"\\]*)*)"|(\S*))/g
+export const LOGFMT = /(?:^| )(?:msg|message)=/
+export const LOGFMT_PAIR = /(?:^| )([\w.@-]+)=(?:"([^"\\]*(?:\\.[^"\\]*)*)"|(\S*))/g
 const MESSAGE_KEYS = ['msg', 'message', '@message', 'Message', 'M', 'body', 'log']
 const TIME_KEYS = ['ts', 'time', 'timestamp', '@timestamp', 'Time', 'T', 't', 'date']
 const LOGGER_KEYS = new Set([...MESSAGE_KEYS, ...TIME_KEYS, 'level', 'caller', 'logger'])
 /** Messages start early, and this bounds the searches. */
 const MAX_SEARCH_LENGTH = 2000
 
+export const isLoggerKey = (key: string): boolean => LOGGER_KEYS.has(key)
 export const hasLoggerHeader = (text: string): boolean => LOGGER_HEADER.test(text)
 
 export function startsWithMessage(text: string): boolean {
