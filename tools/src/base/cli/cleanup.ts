@@ -32,11 +32,13 @@ function installExitHandlers(): void {
   }
 }
 
-/** A virus scanner may hold a temporary file, which is no reason to fail a command. */
-export function removeIfPossible(path: string): void {
+/** Never fails: a virus scanner may hold a file, or a dying process add one meanwhile. */
+export function removeIfPossible(path: string, attempts = 3): void {
   try {
     rmSync(path, { recursive: true, force: true })
-  } catch {}
+  } catch {
+    if (attempts > 1) removeIfPossible(path, attempts - 1)
+  }
 }
 
 /** Creates a temporary directory that is removed on exit, and returns its real path. */
