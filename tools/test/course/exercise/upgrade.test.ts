@@ -141,8 +141,8 @@ export class Waiter { answer() { return this.answer.name } }\n`,
 
 test('a string follows the property that it names, unless other code needs it', () => {
   const { files, typeErrors } = upgrade(
-    'part5',
-    solved(oldExercise('0939de4', 'part5')),
+    'part6',
+    solved(oldExercise('c7b816b', 'part6')),
     append(
       'src/mine.ts',
       `const seen = { answers: 0, text: 'no answers' }

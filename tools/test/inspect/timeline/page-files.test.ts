@@ -1,6 +1,7 @@
 // @module-tag slow
 import { chmodSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { inflateRawSync } from 'node:zlib'
 import fc from 'fast-check'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { seeded } from '../../../src/sim/harness/seeded.ts'
@@ -159,9 +160,13 @@ describe("a server log's unused fields", () => {
   }
 
   async function storedOf(log: string, options = {}) {
-    const { data, timeline, raw } = await pageOf(log, options)
+    const { html, timeline, raw } = await pageOf(log, options)
     const rows = Array.from({ length: timeline.rows }, (_, row) => raw.line(row))
-    return { header: JSON.stringify(data), lines: (await Promise.all(rows)).join('\n') }
+    const data = Buffer.from(/<!--(.*?)-->/.exec(html)?.[1] ?? '', 'base64')
+    return {
+      header: html + inflateRawSync(data),
+      lines: (await Promise.all(rows)).join('\n'),
+    }
   }
 
   test.each(Object.entries(WRITERS))('stay out of the page: %s', async (_, write) => {
