@@ -9,19 +9,18 @@ import { CRASH_KEY, CRASH_RECORD } from './stack-traces.ts'
 
 export function fieldDropper({ library }: LogFormat, options: FormatOptions) {
   const mappers = new Map<string, FieldMapper>()
+  const isUsed = (key: string, text: string) =>
+    (library && (library.keys.test(key) || isLoggerKey(key))) ||
+    (CRASH_KEY.test(key) && CRASH_RECORD.test(text))
   const drop = (text: string, mapper: FieldMapper): string => {
-    const isCrash = CRASH_RECORD.test(text)
-    const isUsed = (key: string) =>
-      (library && (library.keys.test(key) || isLoggerKey(key))) ||
-      (isCrash && CRASH_KEY.test(key))
     // In another program's text, JSON is a payload.
-    const at = library && text[0] !== '{' ? Math.max(0, text.indexOf('{"')) : 0
-    const fields = parseJsonText(text.slice(at))
+    const at = text[0] === '{' ? 0 : library ? text.indexOf('{"') : -1
+    const fields = at === -1 ? null : parseJsonText(text.slice(at))
     if (!fields && library && LOGFMT.test(text))
-      return text.replace(LOGFMT_PAIR, (pair, key) => (isUsed(key) ? pair : ''))
+      return text.replace(LOGFMT_PAIR, (pair, key) => (isUsed(key, text) ? pair : ''))
     if (!fields) return text
     const used: Fields = library ? {} : mapper.pick(fields)
-    for (const key of Object.keys(fields).filter(isUsed)) used[key] = fields[key]
+    for (const key in fields) if (isUsed(key, text)) used[key] = fields[key]
     if (Object.keys(fields).every((key) => used[key] === fields[key])) return text
     return text.slice(0, at) + JSON.stringify(used)
   }
@@ -31,7 +30,8 @@ export function fieldDropper({ library }: LogFormat, options: FormatOptions) {
     const text = plainText(line.bytes.toString())
     const kept = drop(text, mapper)
     if (kept === text) return line
-    const record = { ...line.record, msg: drop(line.record.msg, mapper) }
-    return { ...line, record, bytes: Buffer.from(kept) }
+    // In place, since copying each line and its record is slow.
+    Object.assign(line.record, { msg: drop(line.record.msg, mapper) })
+    return Object.assign(line, { bytes: Buffer.from(kept) })
   }
 }
