@@ -40,6 +40,7 @@ const MAX_DEPTH = 7
 const MAX_FOLDERS = 3_000
 /** A larger file isn't searched for imports. */
 const MAX_SEARCHED_BYTES = 2 ** 20
+const LEADS_OUT = 'is a link out of the submission, so it was ignored'
 const PART_FOLDER = /^(part\d+)(-before-\d+)?$/
 /** In a copy of this repository, these hold our code. */
 const OUR_FOLDERS =
@@ -55,9 +56,7 @@ export function findSubmission(
     ? searchUploads(dir, uploads, assignment)
     : searchFolder(dir, name, assignment)
   const unpack = archives.map((archive) => `${archive} needs to be unpacked`)
-  const ignored = links
-    .slice(0, 1)
-    .map((link) => `${link} is a link out of the submission, so it was ignored`)
+  const ignored = links.slice(0, 1).map((link) => `${link} ${LEADS_OUT}`)
   const work = copies.filter(({ isOursOrBackup }) => !isOursOrBackup)
   const [copy, rival] = likeliest(work.length > 0 ? work : copies, assignment.part)
   const wanted = assignment.assignedFiles.map((file) => `src/${file}`).join(' or ')

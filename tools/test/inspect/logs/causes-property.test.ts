@@ -123,6 +123,13 @@ describe.each(Object.entries(PRODUCTS))('%s', (_, product) => {
     await fc.assert(property, seeded(runs))
   })
 
+  test('an excerpt blames no earlier leader for a transfer', async () => {
+    const faults = ['freeze', 'freeze', 'transfer'] as const
+    const lines = faultLog(product, faults).filter(([, at]) => at > 25.4)
+    const rows = await explain(product, faults, lines)
+    expect(rows.at(-1)?.cause).toMatch(CAUSES.transfer)
+  })
+
   testAtSizes('an excerpt makes nothing false', SIZES, async (runs) => {
     const property = fc.asyncProperty(faultSequences, fc.nat(), (faults, start) => {
       const lines = faultLog(product, faults)

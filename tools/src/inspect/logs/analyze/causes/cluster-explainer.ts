@@ -223,10 +223,11 @@ function previousLeader(
     kind === 'timeout'
       ? server === election.witness
       : lastTerm <= election.term && lastTerm > (leader?.term ?? -Infinity)
-  const id = recent
-    .filter(isCurrent)
-    .flatMap((mark) => leaderNamedBy(mark) ?? [])
-    .at(-1)
+  // Only a leader offers a transfer, but an earlier offer may have replaced it.
+  const isOffer = ({ kind, server, time }: Mark) =>
+    kind === 'transfer' && server !== election.server && election.time < time + JITTER_MS
+  const named = (mark: Mark) => leaderNamedBy(mark) ?? (isOffer(mark) ? mark.server : [])
+  const id = recent.filter(isCurrent).flatMap(named).at(-1)
   if (id === undefined || id === leader?.server || id === staleLeader) return leader
   return { server: id, row: (recent[0]?.row ?? 0) - 1 }
 }
