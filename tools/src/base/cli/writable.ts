@@ -1,6 +1,6 @@
 /** Finds a place for caches and generated files, even in a read-only checkout. */
 import { createHash } from 'node:crypto'
-import { accessSync, constants, cpSync, existsSync, lstatSync, mkdirSync } from 'node:fs'
+import * as fs from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { isSystemError, UsageError } from './exit.ts'
@@ -23,12 +23,15 @@ export function writableFolder(path: string, root = ROOT, tempDir = TEMP_DIR): s
 }
 
 /** A writable folder for files that can be rebuilt. It may not exist yet. */
-export function cacheFolder(name: string): string {
+export function cacheFolder(name: string, root = ROOT, tempDir = TEMP_DIR): string {
   const path = join('tools/dist/cache', name)
-  const folder = writableFolder(path)
+  const folder = writableFolder(path, root, tempDir)
+  if (fs.existsSync(folder)) return folder
   // If the checkout's own is read-only, as in the grader's sandbox, start from a copy.
   try {
-    if (!existsSync(folder)) cpSync(join(ROOT, path), folder, { recursive: true })
+    fs.cpSync(join(root, path), folder, { recursive: true })
+    for (const file of ['.', ...fs.readdirSync(folder, { recursive: true })])
+      fs.chmodSync(join(folder, `${file}`), 0o700)
   } catch {}
   return folder
 }
@@ -36,7 +39,7 @@ export function cacheFolder(name: string): string {
 /** Whether the folder can be written to, or else created. */
 export function isWritable(folder: string): boolean {
   try {
-    accessSync(folder, constants.W_OK)
+    fs.accessSync(folder, fs.constants.W_OK)
     return true
   } catch (error) {
     return isSystemError(error) && error.code === 'ENOENT' && isWritable(dirname(folder))
@@ -47,10 +50,10 @@ export function isWritable(folder: string): boolean {
 function privateFolder(tempDir: string): string {
   const uid = process.getuid?.()
   const folder = join(tempDir, `raft-tutorial-${uid ?? 'user'}`)
-  mkdirSync(folder, { recursive: true, mode: 0o700 })
+  fs.mkdirSync(folder, { recursive: true, mode: 0o700 })
   // Windows has no user IDs, but gives each user a separate temporary folder.
   if (uid === undefined) return folder
-  const stats = lstatSync(folder)
+  const stats = fs.lstatSync(folder)
   if (stats.isDirectory() && stats.uid === uid && (stats.mode & 0o077) === 0)
     return folder
   throw new UsageError(
