@@ -48,7 +48,8 @@ export function copySources(
 
 function* filesBelow(dir: string, folder: string | null): Generator<[string, string]> {
   if (folder === null) return
-  const [paths, [student = '']] = [[''], folder.split(sep)]
+  const [student = ''] = folder.split(sep)
+  const paths = ['']
   for (const path of paths) {
     const { folders, files } = listEntries(join(dir, folder, path), join(dir, student))
     const own = folders.filter((name) => !FOREIGN_FOLDER.test(name))

@@ -8,10 +8,8 @@ const SYSTEM = `/bin /lib /lib64 /usr/bin /usr/lib /usr/lib64 /usr/share /nix/st
   /etc/ld.so.cache /System/Library /System/Volumes/Preboot`.split(/\s+/)
 /** Not whole packages, which may hold a teacher's files, or other work in their caches. */
 const FROM_CLONE = `node_modules/.pnpm package.json tsconfig.json tools/testing.ts
-  tools/bin tools/src tools/node_modules tools/package.json
-  tools/dist/compiled/src-course-grade-work.ts tools/dist/cache/explore-worker`.split(
-  /\s+/,
-)
+  tools/bin tools/src tools/node_modules tools/package.json tools/dist/cache/explore-worker
+  tools/dist/compiled/src-course-grade-work.ts`.split(/\s+/)
 export const FROM_PART = `test node_modules package.json tsconfig.json
   raft.proto`.split(/\s+/)
 

@@ -42,10 +42,7 @@ export function isInside(path: string, folder: string): boolean {
   return join(realpathSync(path), sep).startsWith(join(realpathSync(folder), sep))
 }
 
-/**
- * The names in a directory, sorted, without clutter.
- * @param within symbolic links are followed, except for those that lead out of this.
- */
+/** Sorted names, without clutter. Links are followed unless they lead out of `within`. */
 export function listEntries(dir: string, within = '/'): Entries & { links: string[] } {
   const all = readdirSync(dir)
     .filter((name) => !CLUTTER.test(name))

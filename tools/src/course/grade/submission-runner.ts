@@ -18,6 +18,8 @@ import {
 } from './protocol.ts'
 import { confinedNode, type Sandbox } from './sandbox.ts'
 
+const HEAP_LIMIT = `--max-old-space-size=${MEMORY_LIMIT_MB}`
+const LAUNCHER = join(ROOT, 'tools/bin/bundled.js')
 const WORK_FILE = join(import.meta.dirname, 'work.ts')
 
 /** Enough for a stack trace. */
@@ -49,9 +51,7 @@ export class SubmissionRunner {
       ? confinedNode(sandbox, this.tempDir)
       : { file: process.execPath, args: [], env: withoutTestSettings(process.env) }
     setTempDir(this.tempDir, env)
-    const work = [join(ROOT, 'tools/bin/bundled.js'), WORK_FILE]
-    const heapLimit = `--max-old-space-size=${MEMORY_LIMIT_MB}`
-    this.child = spawn(file, [...args, heapLimit, ...work], {
+    this.child = spawn(file, [...args, HEAP_LIMIT, LAUNCHER, WORK_FILE], {
       cwd: sandbox === undefined ? undefined : this.tempDir,
       env: {
         ...env,

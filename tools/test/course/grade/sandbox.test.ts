@@ -84,11 +84,11 @@ const check = (dir = tempFolder()) => checkSandbox(sandboxFor('part1'), dir)
 const UNCONFINED = `while [ "$1" != "${process.execPath}" ]; do shift; done; exec "$@"`
 
 test.each([
-  ['linux', 'other', '', 'bwrap is not installed'],
+  ['linux', 'other', '', "bwrap isn't installed"],
   ['linux', 'bwrap', 'echo bwrap: No permissions >&2; exit 1', 'bwrap: No permissions'],
   ['linux', 'bwrap', 'exit 0', "it doesn't start Node"],
   ['linux', 'bwrap', UNCONFINED, 'it lets code read your files'],
-  ['darwin', 'bwrap', '', 'sandbox-exec is not installed'],
+  ['darwin', 'bwrap', '', "sandbox-exec isn't installed"],
   ['darwin', 'sandbox-exec', UNCONFINED, 'it lets code read your files'],
 ] as const)(
   'on %s, with %s as “%s”, nothing is marked',
