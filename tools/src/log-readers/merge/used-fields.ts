@@ -1,7 +1,8 @@
 /** Drops the fields that we don't use from a server's lines, since they may be secrets. */
+
+import { type Fields, parseJsonText } from '../../base/events/ndjson.ts'
 import { FieldMapper } from '../formats/guessed/field-mapper.ts'
 import type { FormatOptions, LogFormat } from '../line/format.ts'
-import { type Fields, parseJsonText } from '../../base/events/ndjson.ts'
 import { plainText } from '../line/plain-text.ts'
 import { isLoggerKey, LOGFMT, LOGFMT_PAIR } from '../unwrap/embedded.ts'
 import type { MergedLine } from './merge.ts'

@@ -5,9 +5,9 @@ import { describeCommand } from '../../../src/base/testlog/command.ts'
 import { KNOWN_EVENTS } from '../../../src/base/testlog/event.ts'
 import { LogPrinter, type PrintMode } from '../../../src/course/dotest/log-printer.ts'
 import { seeded } from '../../../src/sim/harness/index.ts'
-import { eventfulLog } from '../../inspect/logs/real-logs.ts'
-import { logOf } from '../../inspect/timeline/logs.ts'
 import { captureOutput } from '../../support/capture-output.ts'
+import { logOf } from '../../visualizer/logs.ts'
+import { eventfulLog } from '../../visualizer/real-logs.ts'
 
 function print(log: string, mode: PrintMode = 'brief'): string[] {
   const output = captureOutput()

@@ -6,15 +6,15 @@ import { join } from 'node:path'
 import { execa } from 'execa'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { ROOT } from '../../../src/base/cli/root.ts'
+import { ScratchRepo } from '../../repo/docs/scratch.ts'
+import { blockStorage } from '../../support/block-storage.ts'
+import { pageTest } from '../../support/page-test.ts'
 import {
   browser,
   selectedRow,
   textOf,
   usePageFixture,
-} from '../../inspect/timeline/browser/page-fixture.ts'
-import { ScratchRepo } from '../../repo/docs/scratch.ts'
-import { blockStorage } from '../../support/block-storage.ts'
-import { pageTest } from '../../support/page-test.ts'
+} from '../../visualizer/page/page-fixture.ts'
 
 /** Enough to start processes on a busy machine. */
 const LONG_WAIT = { timeout: 120_000, interval: 100 }

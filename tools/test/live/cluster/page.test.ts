@@ -3,9 +3,9 @@
 /** The cluster page in a browser, backed by real processes. */
 import type { Page } from 'playwright-core'
 import { expect, vi } from 'vitest'
-import { browser, usePageFixture } from '../../inspect/timeline/browser/page-fixture.ts'
 import { seriousAccessibilityProblems } from '../../support/accessibility.ts'
 import { pageTest } from '../../support/page-test.ts'
+import { browser, usePageFixture } from '../../visualizer/page/page-fixture.ts'
 import { isProcessRunning, startClusterCommand } from './command.ts'
 
 /** Long enough for elections on a busy machine. */

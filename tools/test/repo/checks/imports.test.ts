@@ -51,12 +51,14 @@ test('upward imports, cycles, unlisted areas and Node in pages are reported', as
       "import type { B } from '../explore/b.ts'\nexport type A = B\n",
     'sim/explore/b.ts':
       "import type { A } from '../simulator/a.ts'\nexport type B = A\n",
-    'inspect/timeline/page/c.ts': "import '../../logs/shared/h.ts'\n",
-    'inspect/logs/read/d.ts': "import '../analyze/e.ts'\n",
-    'inspect/logs/analyze/e.ts': '',
+    'visualizer/page/c.ts': "import '../format/h.ts'\n",
+    'visualizer/facts/d.ts': "import '../narrative/e.ts'\n",
+    'visualizer/narrative/e.ts': '',
+    'visualizer/pack/k.ts': "import '../../log-readers/input/l.ts'\n",
+    'log-readers/input/l.ts': '',
     'attic/f.ts': "import '../base/cli/g.ts'\n",
     'base/cli/g.ts': "import '../../live/chaos/i.ts'\n",
-    'inspect/logs/shared/h.ts': "import { open } from 'node:fs/promises'\nopen()\n",
+    'visualizer/format/h.ts': "import { open } from 'node:fs/promises'\nopen()\n",
     'live/chaos/i.ts': '',
     'course/grade/j.ts': "import '../../live/chaos/i.ts'\n",
   }
@@ -66,15 +68,15 @@ test('upward imports, cycles, unlisted areas and Node in pages are reported', as
   ])
   const problems = await toolProblems(Object.fromEntries(sources))
   expect(problems.map((problem) => problem.replaceAll('tools/src/', ''))).toEqual([
-    'attic/f.ts → base/cli/g.ts: code belongs in one of the areas: base, inspect, sim, course, live, library, repo',
+    'attic/f.ts → base/cli/g.ts: code belongs in one of the areas: base, linearizability, log-readers, visualizer, sim, course, live, library, repo',
     'base/cli/g.ts → live/chaos/i.ts: base may import no other area',
-    'course/grade/j.ts → live/chaos/i.ts: course may import base, inspect, sim',
-    'inspect/logs/read/d.ts → inspect/logs/analyze/e.ts: inspect/logs/read must not import inspect/logs/analyze',
-    'inspect/logs/shared/h.ts → fs/promises: browser code must not import Node built-ins',
-    'inspect/timeline/page/c.ts → fs/promises: browser code must not import Node built-ins',
+    'course/grade/j.ts → live/chaos/i.ts: course may import base, linearizability, visualizer, sim',
     'sim/explore → sim/simulator → sim/explore: modules must not form a cycle',
     'sim/explore/b.ts → sim/simulator/a.ts → sim/explore/b.ts: imports must not form a cycle',
     'sim/simulator → sim/explore → sim/simulator: modules must not form a cycle',
+    'visualizer/facts/d.ts → visualizer/narrative/e.ts: visualizer/facts may import format, model',
+    'visualizer/pack/k.ts → log-readers/input/l.ts: visualizer/pack may import format, analyze, wording',
+    'visualizer/page/c.ts → fs/promises: browser code must not import Node built-ins',
   ])
 })
 

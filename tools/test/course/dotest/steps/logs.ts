@@ -1,4 +1,4 @@
-import { logOf } from '../../../inspect/timeline/logs.ts'
+import { logOf } from '../../../visualizer/logs.ts'
 
 const SOURCE = `scenario('a test', 3, async (h) => {
   await h.checkSingleLeader()
