@@ -5,8 +5,8 @@
 import { join } from 'node:path'
 import type { Plugin } from 'vitepress'
 import { readIfExists } from '../../scripts/site/reader-edits.ts'
+import { readText } from '../../tools/src/base/cli/files/read-text.ts'
 import { relativePath } from '../../tools/src/base/cli/platform.ts'
-import { readText } from '../../tools/src/base/cli/read-text.ts'
 import { ROOT } from '../../tools/src/base/cli/root.ts'
 import type { Files } from '../../tools/src/base/parts/files.ts'
 import {

@@ -3,7 +3,7 @@ import './style.css'
 import { protectDrafts } from './own/drafts.ts'
 import { fromHash, LinkError } from './sim/link.ts'
 import { fetchPart } from './sim/part.ts'
-import { findScene, OPENING } from './sim/scenes.ts'
+import { findScene, OPENING } from './sim/scenes/scenes.ts'
 import { App, type AppOptions } from './view/app.ts'
 
 export async function mountPlayground(

@@ -2,7 +2,7 @@
 import './style.css'
 import './puzzles.css'
 import { fetchPart } from './sim/part.ts'
-import { Puzzles, type PuzzlesOptions } from './view/puzzles.ts'
+import { Puzzles, type PuzzlesOptions } from './view/puzzles/puzzles.ts'
 
 export async function mountPuzzles(
   root: HTMLElement,

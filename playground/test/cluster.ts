@@ -3,7 +3,7 @@ import type { Recording, UntimedAction } from '../src/sim/action.ts'
 import { fromHash } from '../src/sim/link.ts'
 import { loadedPart } from '../src/sim/part.ts'
 import { Playback } from '../src/sim/playback.ts'
-import { PlaygroundSimulation, type Run } from '../src/sim/simulation.ts'
+import { PlaygroundSimulation, type Run } from '../src/sim/simulation/simulation.ts'
 
 export function newSimulation(part: number): PlaygroundSimulation {
   return new PlaygroundSimulation({ part, servers: 3, seed: 1 }, loadedPart(part))

@@ -2,8 +2,8 @@ import { beforeEach, expect, test, vi } from 'vitest'
 import { GALLERY, type GalleryBug } from '../src/sim/gallery.ts'
 import { fromHash } from '../src/sim/link.ts'
 import { fetchPart, withMistake } from '../src/sim/part.ts'
+import { variantForBug } from '../src/view/code/variant.ts'
 import { CurrentRun } from '../src/view/current-run.ts'
-import { variantForBug } from '../src/view/variant.ts'
 import './parts.ts'
 
 const BUG = GALLERY.find(({ name }) => name === 'half-is-enough') as GalleryBug

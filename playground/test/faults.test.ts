@@ -17,7 +17,9 @@ test('adding buttons to the fault table adds them to the UI and to links', async
   })
   const { fromHash } = await import('../src/sim/link.ts')
   const { fetchPart } = await import('../src/sim/part.ts')
-  const { PlaygroundSimulation: Simulation } = await import('../src/sim/simulation.ts')
+  const { PlaygroundSimulation: Simulation } = await import(
+    '../src/sim/simulation/simulation.ts'
+  )
 
   const target = fromHash('part=1&servers=3&seed=1&do=10,hurry,2')
   if (!target || !('recording' in target)) throw new Error('expected a recording')

@@ -14,14 +14,14 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import shortest from '../../tools/gallery/shortest.json' with { type: 'json' }
 import { ROOT } from '../../tools/src/base/cli/root.ts'
 import { markdownFiles } from '../../tools/src/base/markdown/files.ts'
-import { loadPart } from '../../tools/src/sim/explore/load.ts'
+import { loadPart } from '../../tools/src/sim/explore/run/load.ts'
 import cases from '../src/explorer/cases.json' with { type: 'json' }
 import { GALLERY, type GalleryBug } from '../src/sim/gallery.ts'
 import { fromHash, toHash } from '../src/sim/link.ts'
-import { QUIET_PERIOD_MS } from '../src/sim/liveness.ts'
 import { loadedPart, type Part, withMistake } from '../src/sim/part.ts'
 import { Playback } from '../src/sim/playback.ts'
 import runs from '../src/sim/runs.json' with { type: 'json' }
+import { QUIET_PERIOD_MS } from '../src/sim/simulation/liveness.ts'
 import { decodeTrace, encodeTrace } from '../src/sim/trace-codec.ts'
 import { recordingOf } from './cluster.ts'
 import { invariantViolatedBy } from './find-run.ts'

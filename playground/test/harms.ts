@@ -1,5 +1,5 @@
 /** What a chapter says will go wrong in each stored run that it links to. */
-import type { Run } from '../src/sim/simulation.ts'
+import type { Run } from '../src/sim/simulation/simulation.ts'
 
 type Harm = (run: Run) => boolean
 

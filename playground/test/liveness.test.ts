@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { GALLERY, type GalleryBug } from '../src/sim/gallery.ts'
 import { loadedPart, type Part, withMistake } from '../src/sim/part.ts'
-import { PlaygroundSimulation } from '../src/sim/simulation.ts'
+import { PlaygroundSimulation } from '../src/sim/simulation/simulation.ts'
 import './parts.ts'
 
 /** With four of seven servers running, any two candidates split the vote. */

@@ -5,7 +5,7 @@ import type { UntimedAction } from '../src/sim/action.ts'
 import { fromHash, toHash } from '../src/sim/link.ts'
 import { isRoutine } from '../src/sim/significance.ts'
 import { describeEvent, serverLabels } from '../src/view/format.ts'
-import { describeWaitingChange } from '../src/view/waiting-changes.ts'
+import { describeWaitingChange } from '../src/view/panels/waiting-changes.ts'
 import { actAndWait, clusterWithLeader, newSimulation, play } from './cluster.ts'
 import './parts.ts'
 

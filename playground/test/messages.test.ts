@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { fromHash, toHash } from '../src/sim/link.ts'
 import { Playback } from '../src/sim/playback.ts'
-import { findInFlight, fractionTraveled } from '../src/sim/traffic.ts'
+import { findInFlight, fractionTraveled } from '../src/sim/simulation/traffic.ts'
 import './parts.ts'
 
 const VOTE = { from: 1, to: 0, message: 'RequestVoteReply', nth: 1 }

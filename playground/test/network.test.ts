@@ -1,6 +1,6 @@
 /** The cluster tolerates dropped, delayed and duplicated messages. */
 import { expect, test } from 'vitest'
-import { healingActions } from '../src/view/shortcuts.ts'
+import { healingActions } from '../src/view/controls/shortcuts.ts'
 import { newSimulation } from './cluster.ts'
 import './parts.ts'
 

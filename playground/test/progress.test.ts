@@ -1,6 +1,6 @@
 /** The marks on the logs come from the leader's trace, so they must not lag behind it. */
 import { expect } from 'vitest'
-import { PlaygroundSimulation } from '../src/sim/simulation.ts'
+import { PlaygroundSimulation } from '../src/sim/simulation/simulation.ts'
 import { testEachPart } from './each-part.ts'
 
 testEachPart('the leader’s nextIndex and matchIndex are current', async (part) => {

@@ -7,9 +7,12 @@ import { explain } from '../src/sim/explain.ts'
 import { loadedPart, type Part } from '../src/sim/part.ts'
 import { Playback } from '../src/sim/playback.ts'
 import { anchorForRule } from '../src/sim/rules.ts'
-import { SCENES } from '../src/sim/scenes.ts'
+import { SCENES } from '../src/sim/scenes/scenes.ts'
 import { isClientRpc } from '../src/sim/significance.ts'
-import type { PlayEvent, PlaygroundSimulation } from '../src/sim/simulation.ts'
+import type {
+  PlayEvent,
+  PlaygroundSimulation,
+} from '../src/sim/simulation/simulation.ts'
 import { recordingOf } from './cluster.ts'
 import { testEachPart } from './each-part.ts'
 import { PARTS } from './parts.ts'

@@ -2,10 +2,9 @@
 import { expect, test } from 'vitest'
 import { fromHash, toHash } from '../src/sim/link.ts'
 import { Playback } from '../src/sim/playback.ts'
-import { findScene, SCENES } from '../src/sim/scenes.ts'
+import { findScene, SCENES } from '../src/sim/scenes/scenes.ts'
 import { mostSignificantEvent } from '../src/sim/significance.ts'
-import { StateMachines } from '../src/sim/state-machines.ts'
-import { serverLabels } from '../src/view/format.ts'
+import { StateMachines } from '../src/sim/simulation/state-machines.ts'
 import {
   labelLines,
   lane,
@@ -13,7 +12,8 @@ import {
   partOfLane,
   position,
   TIMER_RADIUS,
-} from '../src/view/geometry.ts'
+} from '../src/view/cluster/geometry.ts'
+import { serverLabels } from '../src/view/format.ts'
 import './parts.ts'
 
 /** A server's role, term and log. A star marks entries it knows are committed. */

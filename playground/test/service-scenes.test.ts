@@ -1,12 +1,12 @@
 /** Each caption of the scenes from parts 4 to 7 is true at its step. */
 import { expect, test } from 'vitest'
 import { GALLERY } from '../src/sim/gallery.ts'
-import { Lecture } from '../src/sim/lecture.ts'
 import { withMistake } from '../src/sim/part.ts'
 import { Playback } from '../src/sim/playback.ts'
-import type { Scene } from '../src/sim/scene.ts'
-import { findScene } from '../src/sim/scenes.ts'
-import type { Run } from '../src/sim/simulation.ts'
+import { Lecture } from '../src/sim/scenes/lecture.ts'
+import type { Scene } from '../src/sim/scenes/scene.ts'
+import { findScene } from '../src/sim/scenes/scenes.ts'
+import type { Run } from '../src/sim/simulation/simulation.ts'
 import './parts.ts'
 
 /** What the page shows. A log is its first, last and committed index. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { fetchPart } from '../src/sim/part.ts'
-import { PlaygroundSimulation } from '../src/sim/simulation.ts'
+import { PlaygroundSimulation } from '../src/sim/simulation/simulation.ts'
 import { describeViolation } from '../src/view/format.ts'
 
 test('an invariant that throws stops the run, and no server is blamed', async () => {

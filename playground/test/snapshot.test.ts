@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest'
 import type { UntimedAction } from '../src/sim/action.ts'
 import { toHash } from '../src/sim/link.ts'
-import type { PlaygroundSimulation } from '../src/sim/simulation.ts'
+import type { PlaygroundSimulation } from '../src/sim/simulation/simulation.ts'
 import { actAndWait, clusterWithLeader, recordingOf } from './cluster.ts'
 import './parts.ts'
 

@@ -4,7 +4,7 @@ import type { Simulation } from 'tools/simulator/simulation'
 import { entryMembers } from 'tools/testlog/entry'
 import { MAX_SERVERS, type UntimedAction } from '../src/sim/action.ts'
 import type { Part } from '../src/sim/part.ts'
-import { PlaygroundSimulation } from '../src/sim/simulation.ts'
+import { PlaygroundSimulation } from '../src/sim/simulation/simulation.ts'
 
 /** The playground has no button for cutting one direction of a link. */
 type Move = UntimedAction | { readonly do: 'cut one way'; server: number; other: number }

@@ -2,11 +2,11 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Command } from 'commander'
-import { writeFilesAtomic } from '../../tools/src/base/cli/atomic-write.ts'
 import { createProgram } from '../../tools/src/base/cli/command.ts'
 import { runMain, UsageError } from '../../tools/src/base/cli/exit.ts'
-import { printError } from '../../tools/src/base/cli/print.ts'
+import { writeFilesAtomic } from '../../tools/src/base/cli/files/atomic-write.ts'
 import { ROOT } from '../../tools/src/base/cli/root.ts'
+import { printError } from '../../tools/src/base/cli/terminal/print.ts'
 import { headingAnchor } from '../../tools/src/base/markdown/anchor.ts'
 import { runHere } from '../../tools/test/support/run-here.ts'
 

@@ -13,11 +13,11 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isDeepStrictEqual, parseArgs } from 'node:util'
 import { createServer } from 'vite'
-import { writeFilesAtomic } from '../../tools/src/base/cli/atomic-write.ts'
 import { runMain, UsageError } from '../../tools/src/base/cli/exit.ts'
-import { printError, printLine } from '../../tools/src/base/cli/print.ts'
+import { writeFilesAtomic } from '../../tools/src/base/cli/files/atomic-write.ts'
 import { ROOT } from '../../tools/src/base/cli/root.ts'
-import { unbroken } from '../../tools/src/base/cli/wrap.ts'
+import { printError, printLine } from '../../tools/src/base/cli/terminal/print.ts'
+import { unbroken } from '../../tools/src/base/cli/terminal/wrap.ts'
 import { compilePart } from '../../tools/src/base/parts/compile.ts'
 import {
   compileWithBug,
@@ -28,8 +28,8 @@ import {
 import { findRunOfBug } from '../../tools/src/course/puzzle/find.ts'
 import { readPuzzleSeeds } from '../../tools/src/course/puzzle/puzzles.ts'
 import type { FailingCase } from '../../tools/src/sim/explore/case.ts'
-import { loadPart } from '../../tools/src/sim/explore/load.ts'
-import { runSchedule } from '../../tools/src/sim/explore/run.ts'
+import { loadPart } from '../../tools/src/sim/explore/run/load.ts'
+import { runSchedule } from '../../tools/src/sim/explore/run/run.ts'
 import {
   findShortestCase,
   readShortestCases,

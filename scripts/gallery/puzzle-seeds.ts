@@ -7,7 +7,7 @@
  * A new bug gets the next puzzle number, and a deleted bug is dropped from the list.
  */
 import { createHash } from 'node:crypto'
-import { writeFilesAtomic } from '../../tools/src/base/cli/atomic-write.ts'
+import { writeFilesAtomic } from '../../tools/src/base/cli/files/atomic-write.ts'
 import {
   compileWithBug,
   type GalleryBug,
@@ -19,8 +19,8 @@ import {
   readPuzzleSeeds,
   SEEDS_FILE,
 } from '../../tools/src/course/puzzle/puzzles.ts'
-import { loadPart } from '../../tools/src/sim/explore/load.ts'
-import { runSchedule } from '../../tools/src/sim/explore/run.ts'
+import { loadPart } from '../../tools/src/sim/explore/run/load.ts'
+import { runSchedule } from '../../tools/src/sim/explore/run/run.ts'
 
 const { bugs } = readGallery()
 const requestedNames = process.argv.slice(2)

@@ -8,15 +8,15 @@ import { join } from 'node:path'
 import { ROOT } from '../../tools/src/base/cli/root.ts'
 import { listFilesRecursively } from '../../tools/src/base/parts/files.ts'
 import { OUTSIDE_TESTS } from '../../tools/src/course/dotest/failure.ts'
-import { guardPlugin } from '../../tools/src/course/dotest/guard-plugin.ts'
 import { parseDotestOptions } from '../../tools/src/course/dotest/options.ts'
 import { selectTests } from '../../tools/src/course/dotest/select.ts'
+import { guardPlugin } from '../../tools/src/course/dotest/vitest/guard-plugin.ts'
 import {
   LoadError,
   PartTests,
   preparePart,
   type TestFailure,
-} from '../../tools/src/course/dotest/tests.ts'
+} from '../../tools/src/course/dotest/vitest/tests.ts'
 import type { ScratchRepo } from '../../tools/test/repo/docs/scratch.ts'
 import type { Example } from './examples.ts'
 
@@ -26,7 +26,7 @@ const REAL_TIME_ATTEMPTS = 3
 /** A command with a pattern and no options. */
 const PLAIN_COMMAND = /^\.\/dotest\.sh \w+ '[^']+'$/
 
-const GUARD_SETUP_FILE = join(ROOT, 'tools/src/course/dotest/setup.ts')
+const GUARD_SETUP_FILE = join(ROOT, 'tools/src/course/dotest/vitest/setup.ts')
 
 interface TestResults {
   readonly failures: readonly TestFailure[]

@@ -12,7 +12,7 @@ import {
   formatTestError,
   type TestError,
 } from '../../tools/src/course/dotest/failure.ts'
-import { LoadError } from '../../tools/src/course/dotest/tests.ts'
+import { LoadError } from '../../tools/src/course/dotest/vitest/tests.ts'
 import { ScratchRepo } from '../../tools/test/repo/docs/scratch.ts'
 import { writeDiff } from './diffs.ts'
 import { ExampleRunner, NoTestError, useReadersEnvironment } from './example-runner.ts'

@@ -1,7 +1,7 @@
 /** The chapters ask readers to edit the parts, in the clone that serves the site. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { readText } from '../../tools/src/base/cli/read-text.ts'
+import { readText } from '../../tools/src/base/cli/files/read-text.ts'
 import { applyChange } from '../../tools/src/base/markdown/changes.ts'
 import { undoCommand } from '../../tools/src/base/parts/edited.ts'
 import { readReleasedPart } from '../../tools/src/base/parts/released-part.ts'

@@ -1,7 +1,7 @@
 /** The test files that `npm test` doesn't load, unless it is given a part or a path. */
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { readText } from '../../tools/src/base/cli/read-text.ts'
+import { readText } from '../../tools/src/base/cli/files/read-text.ts'
 import { listFilesRecursively } from '../../tools/src/base/parts/files.ts'
 import { listParts } from '../../tools/src/base/parts/find.ts'
 import { readReleasedPart } from '../../tools/src/base/parts/released-part.ts'

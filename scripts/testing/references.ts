@@ -6,9 +6,9 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { excerptAtAnchor } from '../../playground/src/sim/excerpt.ts'
 import { anchorForRule } from '../../playground/src/sim/rules.ts'
-import { printError, printLine } from '../../tools/src/base/cli/print.ts'
 import { ROOT } from '../../tools/src/base/cli/root.ts'
-import { unbroken } from '../../tools/src/base/cli/wrap.ts'
+import { printError, printLine } from '../../tools/src/base/cli/terminal/print.ts'
+import { unbroken } from '../../tools/src/base/cli/terminal/wrap.ts'
 import { compilePart } from '../../tools/src/base/parts/compile.ts'
 import { listFilesRecursively } from '../../tools/src/base/parts/files.ts'
 import { listParts } from '../../tools/src/base/parts/find.ts'
@@ -27,7 +27,7 @@ import {
   EQUIVALENTS_FILE,
   readEquivalents,
 } from '../../tools/src/repo/mutants/equivalents.ts'
-import { loadPart } from '../../tools/src/sim/explore/load.ts'
+import { loadPart } from '../../tools/src/sim/explore/run/load.ts'
 import * as copySafety from '../../tools/src/sim/model-check/copy-safety.ts'
 
 const PROPAGATE = unbroken('run npm run propagate')

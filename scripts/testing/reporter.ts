@@ -7,7 +7,7 @@ import {
   type Vitest,
 } from 'vitest/node'
 import { isWindows, relativePath } from '../../tools/src/base/cli/platform.ts'
-import { hideSlowShutdownWarning } from '../../tools/src/course/dotest/pool-warning.ts'
+import { hideSlowShutdownWarning } from '../../tools/src/course/dotest/vitest/pool-warning.ts'
 import { isLesson, isQuickRun, TOOL_TESTS } from './sequencer.ts'
 
 /** What `--outputFile` saves about each file, for total.ts. */

@@ -5,7 +5,7 @@
 
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { printLine } from '../../tools/src/base/cli/print.ts'
+import { printLine } from '../../tools/src/base/cli/terminal/print.ts'
 import type { FileResult } from './reporter.ts'
 
 const SLOWEST_FILE_COUNT = 20

@@ -6,8 +6,8 @@ import { type Command, Option } from 'commander'
 import { ServerProcessError } from '../../part3/test/support/process-cluster.ts'
 import { onExit, redirectTempDir } from '../src/base/cli/cleanup.ts'
 import { integerOption } from '../src/base/cli/command.ts'
-import { printError, printVerbatim } from '../src/base/cli/print.ts'
-import { showProgress } from '../src/base/cli/progress.ts'
+import { printError, printVerbatim } from '../src/base/cli/terminal/print.ts'
+import { showProgress } from '../src/base/cli/terminal/progress.ts'
 
 /** A benchmark couldn't complete its measurement. */
 export class BenchError extends Error {}

@@ -5,7 +5,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { InvalidArgumentError, Option } from 'commander'
-import { writeFileAtomic } from '../src/base/cli/atomic-write.ts'
+import { writeFileAtomic } from '../src/base/cli/files/atomic-write.ts'
 import { findServerProgram } from '../src/live/processes/program.ts'
 import { benchmark, countOption, type OnStep } from './benchmark.ts'
 import { type BenchChild, startChild } from './children.ts'

@@ -1,8 +1,8 @@
 /** Measures the model checker's speed with and without memoization. */
 
 import { compilePart } from '../src/base/parts/compile.ts'
-import { loadPart } from '../src/sim/explore/load.ts'
 import { createModelCheckTask } from '../src/sim/explore/model-check.ts'
+import { loadPart } from '../src/sim/explore/run/load.ts'
 import { ModelChecker } from '../src/sim/model-check/search.ts'
 import { benchmark, type OnStep } from './benchmark.ts'
 import { formatInteger, formatTable, MACHINE_SUMMARY } from './report.ts'

@@ -5,7 +5,7 @@
  */
 import type { Browser, Page } from 'playwright-core'
 import { createTempDir } from '../src/base/cli/cleanup.ts'
-import { printLine } from '../src/base/cli/print.ts'
+import { printLine } from '../src/base/cli/terminal/print.ts'
 import { requireBrowser } from '../src/repo/browser/find.ts'
 import { launchBrowser } from '../src/repo/browser/launch.ts'
 import { serveSite } from '../test/repo/site/site.ts'

@@ -1,6 +1,6 @@
 /** Browser shims for Node's globals. */
 import { Buffer } from 'buffer/'
-import { nextTurn } from '../sim/next-turn.ts'
+import { nextTurn } from '../sim/simulation/next-turn.ts'
 
 Object.assign(globalThis, {
   Buffer,

@@ -1,6 +1,6 @@
 /**
  * The playground slows the cluster down so that people can watch it, by passing each
- * server its own timing (sim/timing.ts). That overrides the defaults in raft.ts, so an
+ * server its own timing (see timing.ts). That overrides the defaults in raft.ts, so an
  * edit to one of them changes nothing. This finds such edits, for the page to point out.
  */
 import { typescriptLanguage } from '@codemirror/lang-javascript'

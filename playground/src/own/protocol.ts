@@ -1,7 +1,7 @@
 /** Messages between the page and the worker that runs the user's code. */
 import type { ModelCheckReport, ModelCheckTask } from 'tools/model-check/task'
 import type { Action, ClusterSetup } from '../sim/action.ts'
-import type { ClientRequest, PlayEvent, Run } from '../sim/simulation.ts'
+import type { ClientRequest, PlayEvent, Run } from '../sim/simulation/simulation.ts'
 
 /** A part's source files, keyed by repository path. */
 export type SourceFiles = Readonly<Record<string, string>>

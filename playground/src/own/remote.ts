@@ -4,7 +4,7 @@ import { InvariantViolation } from 'tools/simulator/invariants/invariant'
 import { type Action, type ClusterSetup, MAX_TIME_MS } from '../sim/action.ts'
 import type { Part } from '../sim/part.ts'
 import { WorkerLoadError } from '../sim/remote-part.ts'
-import type { ClientRequest, PlayEvent, Run } from '../sim/simulation.ts'
+import type { ClientRequest, PlayEvent, Run } from '../sim/simulation/simulation.ts'
 import type {
   LoadProblem,
   ServerState,

@@ -1,6 +1,6 @@
 /** The worker's side of the protocol: runs the user's code on request. */
 import { type ModelCheckTask, recheck, search } from 'tools/model-check/task'
-import { PlaygroundSimulation } from '../sim/simulation.ts'
+import { PlaygroundSimulation } from '../sim/simulation/simulation.ts'
 import { LoadError, loadPart } from './compile.ts'
 import type { RunState, ServerState, WorkerReply, WorkerRequest } from './protocol.ts'
 

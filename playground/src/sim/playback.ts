@@ -9,7 +9,7 @@ import {
 } from './action.ts'
 import { fetchPart, loadedPart, type Part } from './part.ts'
 import { type RemotePart, startRun } from './remote-part.ts'
-import { PlaygroundSimulation, type Run } from './simulation.ts'
+import { PlaygroundSimulation, type Run } from './simulation/simulation.ts'
 
 /** Simulated ms per real second, from slow motion to real time. */
 const SPEEDS = [10, 20, 50, 100, 200, 500, 1000] as const

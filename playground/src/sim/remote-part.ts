@@ -1,6 +1,6 @@
 import type { ClusterSetup } from './action.ts'
 import type { Part } from './part.ts'
-import { PlaygroundSimulation, type Run } from './simulation.ts'
+import { PlaygroundSimulation, type Run } from './simulation/simulation.ts'
 
 /** A part that runs in a worker. */
 export interface RemotePart extends Part {

@@ -1,12 +1,12 @@
 import type { ClusterSetup, Recording } from '../sim/action.ts'
 import type { GalleryBug } from '../sim/gallery.ts'
-import { Lecture } from '../sim/lecture.ts'
 import { fromHash, LinkError, sceneHash, toHash } from '../sim/link.ts'
 import { fetchPart, type Part, withMistake } from '../sim/part.ts'
 import { Playback } from '../sim/playback.ts'
 import { closePart, type RemotePart } from '../sim/remote-part.ts'
-import { findScene, OPENING } from '../sim/scenes.ts'
-import { type Variant, variantForBug } from './variant.ts'
+import { Lecture } from '../sim/scenes/lecture.ts'
+import { findScene, OPENING } from '../sim/scenes/scenes.ts'
+import { type Variant, variantForBug } from './code/variant.ts'
 
 type Mode =
   | { readonly kind: 'scene'; readonly lecture: Lecture }

@@ -1,10 +1,10 @@
 import { basename } from 'node:path'
 import { Command, InvalidArgumentError, type ParseOptionsResult } from 'commander'
-import type { InputLimits } from './input-limits.ts'
+import type { InputLimits } from './files/input-limits.ts'
 import { describeLostOptions, isNpmScript } from './npm-options.ts'
 import { describeIntegerRange, parseInteger } from './numbers.ts'
-import { markScreen, printError } from './print.ts'
-import { unbroken } from './wrap.ts'
+import { markScreen, printError } from './terminal/print.ts'
+import { unbroken } from './terminal/wrap.ts'
 
 /**
  * How the user invokes this program: its own name if it is installed as a command, and

@@ -1,8 +1,8 @@
 import { resolve } from 'node:path'
 import { isFileInUse, quoteArgument } from './platform.ts'
-import { printError } from './print.ts'
 import { ROOT } from './root.ts'
-import { unbroken } from './wrap.ts'
+import { printError } from './terminal/print.ts'
+import { unbroken } from './terminal/wrap.ts'
 
 /** An error that the user can fix. The message says what went wrong and what to do. */
 export class UsageError extends Error {

@@ -4,7 +4,7 @@
  */
 import type { Command, Option } from 'commander'
 import { isWindows, quoteArgument, slashed } from './platform.ts'
-import { unbroken } from './wrap.ts'
+import { unbroken } from './terminal/wrap.ts'
 
 interface LostOption {
   readonly option: Option

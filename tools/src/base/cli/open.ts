@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url'
-import { printError } from './print.ts'
-import { unbroken } from './wrap.ts'
+import { printError } from './terminal/print.ts'
+import { unbroken } from './terminal/wrap.ts'
 
 /** Opens a page in the browser, unless the machine is headless. */
 export async function openPage(url: string): Promise<void> {

@@ -4,10 +4,10 @@
  */
 import { isDeepStrictEqual } from 'node:util'
 import { type Command, InvalidArgumentError, Option } from 'commander'
-import { writeFileAtomic } from './atomic-write.ts'
 import { UsageError } from './exit.ts'
-import { readText } from './read-text.ts'
-import { parseVersionedJson, toVersionedJson } from './versioned-json.ts'
+import { writeFileAtomic } from './files/atomic-write.ts'
+import { readText } from './files/read-text.ts'
+import { parseVersionedJson, toVersionedJson } from './files/versioned-json.ts'
 
 /** Shard `index` of `count`, numbered from 1. */
 export interface Shard {

@@ -1,6 +1,6 @@
 import { existsSync, lstatSync, realpathSync, symlinkSync, unlinkSync } from 'node:fs'
 import { join, relative } from 'node:path'
-import { readText } from '../cli/read-text.ts'
+import { readText } from '../cli/files/read-text.ts'
 import { pathToRoot } from './copy.ts'
 import { basePartName } from './find.ts'
 import { RELEASES } from './releases.ts'

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { readText } from '../cli/read-text.ts'
+import { readText } from '../cli/files/read-text.ts'
 import { commitBeforeEdits, git } from './edited.ts'
 import { type Files, listPartFiles } from './files.ts'
 import { listParts } from './find.ts'

@@ -1,4 +1,4 @@
-import { applyStyle, type Style } from '../cli/styles.ts'
+import { applyStyle, type Style } from '../cli/terminal/styles.ts'
 import { readableMessage } from './command.ts'
 import { allDetails, newDetails } from './details.ts'
 import { isKnownEvent, type Role, type State, type TestLogLine } from './event.ts'

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { diffArrays } from 'diff'
-import { readText } from '../../base/cli/read-text.ts'
+import { readText } from '../../base/cli/files/read-text.ts'
 import { parseHeadings } from '../../base/markdown/read.ts'
 import { findDefinitions } from '../../base/source/definitions.ts'
 import { listSourceFiles } from './files.ts'

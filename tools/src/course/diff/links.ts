@@ -2,7 +2,7 @@
 
 import { join } from 'node:path'
 import Handlebars from 'handlebars'
-import { readOptionalText } from '../../base/cli/optional-file.ts'
+import { readOptionalText } from '../../base/cli/files/optional-file.ts'
 import { headingAnchor } from '../../base/markdown/anchor.ts'
 import { type Heading, parseHeadings } from '../../base/markdown/read.ts'
 import type { PartComparison } from './compare.ts'

@@ -2,13 +2,13 @@
 import { redirectTempDir } from '../../base/cli/cleanup.ts'
 import { runMain } from '../../base/cli/exit.ts'
 import { openPage } from '../../base/cli/open.ts'
-import { printLine } from '../../base/cli/print.ts'
 import { ROOT } from '../../base/cli/root.ts'
+import { printLine } from '../../base/cli/terminal/print.ts'
 import { listParts } from '../../base/parts/find.ts'
 import { type DotestOptions, parseDotestOptions } from './options.ts'
-import { printTestErrors } from './print.ts'
+import { printTestErrors } from './output/print.ts'
 import { DotestSession, type ShowTimeline } from './session.ts'
-import { CancelledError, LoadError, PartTests } from './tests.ts'
+import { CancelledError, LoadError, PartTests } from './vitest/tests.ts'
 
 process.exitCode = await runMain(main)
 
@@ -31,7 +31,7 @@ async function main(): Promise<number> {
     }
     if (!options.watch) return await run(open)
     // Loaded lazily: the web server takes longer to load than most tests take to run.
-    const { rerunOnSave } = await import('./watch.ts')
+    const { rerunOnSave } = await import('./watch/watch.ts')
     return await rerunOnSave({
       root: ROOT,
       part: options.part,

@@ -6,7 +6,7 @@ import {
   relativePath,
   slashed,
 } from '../../base/cli/platform.ts'
-import { unbroken } from '../../base/cli/wrap.ts'
+import { unbroken } from '../../base/cli/terminal/wrap.ts'
 import { defineInvariant } from '../../base/testlog/invariants.ts'
 import { codeFrame, readLines } from '../../sim/diagnose/diagnosis.ts'
 

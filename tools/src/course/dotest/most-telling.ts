@@ -1,7 +1,7 @@
 import { basePartName } from '../../base/parts/find.ts'
 import { sortByRelevance } from '../exercise/test-order.ts'
 import { OUTSIDE_TESTS } from './failure.ts'
-import { isRunaway, type TestFailure } from './tests.ts'
+import { isRunaway, type TestFailure } from './vitest/tests.ts'
 
 /** The most telling come first. A scenario that only timed out says the least. */
 const FAILURE_KINDS: readonly ((failure: TestFailure) => boolean)[] = [

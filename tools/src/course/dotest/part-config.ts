@@ -5,9 +5,9 @@ import { relativePath } from '../../base/cli/platform.ts'
 import { ROOT } from '../../base/cli/root.ts'
 import { workerCount } from '../../base/cli/workers.ts'
 import { listScenarios } from './editor/list-scenarios.ts'
-import { guardPlugin } from './guard-plugin.ts'
-import { skipsSlowTests } from './quick-run.ts'
-import { ATTEMPT_SETUP_FILE, preparePart } from './tests.ts'
+import { guardPlugin } from './vitest/guard-plugin.ts'
+import { skipsSlowTests } from './vitest/quick-run.ts'
+import { ATTEMPT_SETUP_FILE, preparePart } from './vitest/tests.ts'
 
 /** Runs the tests as dotest.sh does, with its guards against infinite loops. */
 export function partConfig(folder: string, maxWorkers = workerCount()): ViteUserConfig {
@@ -23,7 +23,7 @@ export function partConfig(folder: string, maxWorkers = workerCount()): ViteUser
       maxWorkers,
       // Outside the repository, Vitest would find another lockfile and wipe the shared cache.
       experimental: { fsModuleCache: false },
-      setupFiles: [ATTEMPT_SETUP_FILE, join(import.meta.dirname, 'setup.ts')],
+      setupFiles: [ATTEMPT_SETUP_FILE, join(import.meta.dirname, 'vitest/setup.ts')],
       tags: [{ name: 'slow' }, { name: 'exhaustive' }, { name: 'real-time' }],
       ...(skipsSlowTests(folder) && { tagsFilter: ['!slow'] }),
     },

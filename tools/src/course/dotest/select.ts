@@ -1,5 +1,5 @@
 import { dotestCommand } from '../../base/cli/platform.ts'
-import { unbroken } from '../../base/cli/wrap.ts'
+import { unbroken } from '../../base/cli/terminal/wrap.ts'
 import { basePartName } from '../../base/parts/find.ts'
 import { GO_TESTS, type GoTest, goTestsOf } from './go-tests.ts'
 

@@ -1,13 +1,13 @@
 /** Runs many tests at once, and sums them up in a few lines. */
-import { colorize, printLine } from '../../base/cli/print.ts'
-import { showProgress } from '../../base/cli/progress.ts'
-import { printTestResult } from './print.ts'
+import { colorize, printLine } from '../../base/cli/terminal/print.ts'
+import { showProgress } from '../../base/cli/terminal/progress.ts'
+import { printTestResult } from './output/print.ts'
 import {
   isRunaway,
   type PartTests,
   type TestFailure,
   type TestRunListener,
-} from './tests.ts'
+} from './vitest/tests.ts'
 
 const MAX_LISTED_FAILURES = 20
 

@@ -7,9 +7,9 @@ import {
   membersUsedBy,
   parseLeaves,
 } from '../../base/source/declarations.ts'
-import { isWritten } from './bodies.ts'
+import { isWritten } from './editing/bodies.ts'
+import { readSourceFiles } from './editing/sources.ts'
 import { helperOwners, parseSymbol } from './plan.ts'
-import { readSourceFiles } from './sources.ts'
 
 export interface ExerciseLocation {
   readonly root: string

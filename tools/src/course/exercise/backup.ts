@@ -1,8 +1,8 @@
 /** Backs up an exercise before a command changes it, so that no work is lost. */
 import { cpSync, existsSync, lstatSync, realpathSync } from 'node:fs'
 import { join } from 'node:path'
-import { createFolderAtomic } from '../../base/cli/atomic-write.ts'
-import { copyRecursively, renameWithRetries } from '../../base/cli/files.ts'
+import { createFolderAtomic } from '../../base/cli/files/atomic-write.ts'
+import { copyRecursively, renameWithRetries } from '../../base/cli/files/operations.ts'
 import { relativePath } from '../../base/cli/platform.ts'
 
 /** A symlink, generated output, and what an upgrade is in the middle of writing. */

@@ -4,9 +4,14 @@ import { Option } from 'commander'
 import { createProgram, integerOption } from '../../base/cli/command.ts'
 import { runMain, UsageError } from '../../base/cli/exit.ts'
 import { relativePath } from '../../base/cli/platform.ts'
-import { colorize, printError, printLine, printVerbatim } from '../../base/cli/print.ts'
 import { ROOT } from '../../base/cli/root.ts'
-import { unbroken } from '../../base/cli/wrap.ts'
+import {
+  colorize,
+  printError,
+  printLine,
+  printVerbatim,
+} from '../../base/cli/terminal/print.ts'
+import { unbroken } from '../../base/cli/terminal/wrap.ts'
 import {
   basePartName,
   isExercise,
@@ -15,13 +20,13 @@ import {
 } from '../../base/parts/find.ts'
 import { prepareCopy } from '../../base/parts/prepare.ts'
 import type { ExerciseLocation } from './added-code.ts'
-import type { CarryReport } from './carry-folder.ts'
+import type { CarryReport } from './carry/carry-folder.ts'
+import { type Plumbing, pendingPlumbing } from './carry/plumbing.ts'
 import { warnIfSolutionIsEdited } from './edited-solution.ts'
 import { giveMethods } from './give.ts'
 import { type CreatedExercise, makeExercise } from './make.ts'
 import { prepareOwnRepository } from './own-repository.ts'
 import { parseSymbol, partsWithExercise, shortName } from './plan.ts'
-import { type Plumbing, pendingPlumbing } from './plumbing.ts'
 import { describeUpgrade } from './upgrade/in-place.ts'
 
 interface Options {

@@ -1,6 +1,6 @@
 /** The chapters' experiments edit a part, which is also its exercise's solution. */
 import { ROOT } from '../../base/cli/root.ts'
-import { unbroken } from '../../base/cli/wrap.ts'
+import { unbroken } from '../../base/cli/terminal/wrap.ts'
 import { undoCommand } from '../../base/parts/edited.ts'
 
 export function warnIfSolutionIsEdited(

@@ -6,8 +6,8 @@ import {
   parseDeclarations,
   printWithout,
 } from '../../base/source/declarations.ts'
-import { replaceBodies } from './bodies.ts'
-import { withOwnImports } from './imports.ts'
+import { replaceBodies } from './editing/bodies.ts'
+import { withOwnImports } from './editing/imports.ts'
 import { addedTypeErrors, type FileTexts } from './type-errors.ts'
 
 /** A method, with the name and the file that it has in the exercise. */

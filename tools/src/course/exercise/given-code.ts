@@ -1,7 +1,7 @@
 /** Tells the code that we gave a student from their own, even after ours has changed. */
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { readText } from '../../base/cli/read-text.ts'
+import { readText } from '../../base/cli/files/read-text.ts'
 import type { Files } from '../../base/parts/files.ts'
 import {
   allDeclarations,
@@ -9,8 +9,8 @@ import {
   parseDeclarations,
 } from '../../base/source/declarations.ts'
 import { STUB_PREFIX } from '../../sim/diagnose/stub.ts'
-import { isWritten } from './bodies.ts'
-import { hasOwnCode } from './marks.ts'
+import { hasOwnCode } from './carry/marks.ts'
+import { isWritten } from './editing/bodies.ts'
 
 /** An exercise's record of that code, as fingerprints. */
 export const GIVEN_CODE = '.given-code'

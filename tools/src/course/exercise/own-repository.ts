@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { writeFilesAtomic } from '../../base/cli/atomic-write.ts'
+import { writeFilesAtomic } from '../../base/cli/files/atomic-write.ts'
 
 /** A repository in `exercises` doesn't read the clone's .gitignore. */
 const GITIGNORE = `# For a git repository in this folder. Do commit each .given-code file.

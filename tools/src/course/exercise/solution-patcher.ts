@@ -4,7 +4,7 @@
  */
 import { join } from 'node:path'
 import { transformSync } from 'esbuild'
-import { readText } from '../../base/cli/read-text.ts'
+import { readText } from '../../base/cli/files/read-text.ts'
 import { findSource } from '../../base/parts/files.ts'
 import {
   type Block,
@@ -16,7 +16,8 @@ import {
   printBlock,
 } from '../../base/source/declarations.ts'
 import { findSyntaxError } from '../../base/source/definitions.ts'
-import { isWritten } from './bodies.ts'
+import { isWritten } from './editing/bodies.ts'
+import { withPrivateNames } from './editing/rename.ts'
 import {
   type ExercisePlan,
   helperOwners,
@@ -24,7 +25,6 @@ import {
   methodsUpTo,
   parseSymbol,
 } from './plan.ts'
-import { withPrivateNames } from './rename.ts'
 
 /** The text to run in place of some files, by their absolute paths. */
 export type SourceOverrides = ReadonlyMap<string, string>

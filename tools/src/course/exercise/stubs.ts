@@ -6,7 +6,7 @@ import {
   parseDeclarations,
   printWithout,
 } from '../../base/source/declarations.ts'
-import { stubOutBodies } from './bodies.ts'
+import { stubOutBodies } from './editing/bodies.ts'
 import { helperSymbols, parseSymbol, readPlan, type SymbolToWrite } from './plan.ts'
 
 /** @param stage the first one to stub out, counting from 1. */

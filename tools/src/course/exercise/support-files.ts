@@ -1,8 +1,8 @@
 /** Everything in an exercise besides `src`: its tests, configuration and README. */
 import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { readText } from '../../base/cli/files/read-text.ts'
 import { dotestCommand, quoteTestName, relativePath } from '../../base/cli/platform.ts'
-import { readText } from '../../base/cli/read-text.ts'
 import { ROOT } from '../../base/cli/root.ts'
 import { fixTestImports, pathToRoot, withPathsToRoot } from '../../base/parts/copy.ts'
 import type { Files } from '../../base/parts/files.ts'

@@ -2,15 +2,15 @@
 import { cpSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createTempDir, removeIfPossible } from '../../base/cli/cleanup.ts'
-import { copyRecursively } from '../../base/cli/files.ts'
-import { readText } from '../../base/cli/read-text.ts'
+import { copyRecursively } from '../../base/cli/files/operations.ts'
+import { readText } from '../../base/cli/files/read-text.ts'
 import { lineAt } from '../../base/source/text.ts'
 import type { Diagnosis } from '../../sim/diagnose/diagnosis.ts'
 import { STUB_PREFIX } from '../../sim/diagnose/stub.ts'
 import { findTypeErrors, runTypeChecker } from '../../sim/diagnose/type-errors.ts'
-import { bodyTexts, findBodies, isWritten, replaceBodies } from './bodies.ts'
-import { hasOwnCode, withTodoAbove } from './marks.ts'
-import { readSourceFiles } from './sources.ts'
+import { hasOwnCode, withTodoAbove } from './carry/marks.ts'
+import { bodyTexts, findBodies, isWritten, replaceBodies } from './editing/bodies.ts'
+import { readSourceFiles } from './editing/sources.ts'
 
 /** By their paths in the exercise. */
 export type FileTexts = ReadonlyMap<string, string>

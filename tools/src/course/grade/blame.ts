@@ -1,12 +1,12 @@
 /** Traces a failure to the student's methods, by replacing them with ours. */
 
 import { bisectMethods } from '../../sim/diagnose/bisect.ts'
-import type { TestFailure } from '../dotest/tests.ts'
+import type { TestFailure } from '../dotest/vitest/tests.ts'
 import { plansUpTo } from '../exercise/plan.ts'
 import { sortByRelevance } from '../exercise/test-order.ts'
 import { type BugHint, findHint, type Symptom } from './hint.ts'
-import type { FailingSeed, RunnerStopped } from './protocol.ts'
 import { caseOf } from './replay.ts'
+import type { FailingSeed, RunnerStopped } from './runner/protocol.ts'
 import type { Trials } from './trials.ts'
 
 export interface Blame {

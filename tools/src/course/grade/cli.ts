@@ -4,26 +4,26 @@ import { readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { Option } from 'commander'
-import { writeFileAtomic } from '../../base/cli/atomic-write.ts'
 import { assertPathSupported } from '../../base/cli/checkout-path.ts'
 import { createProgram, integerOption } from '../../base/cli/command.ts'
 import { runMain, UsageError } from '../../base/cli/exit.ts'
-import { describeMutedCall } from '../../base/cli/mute-console.ts'
+import { writeFileAtomic } from '../../base/cli/files/atomic-write.ts'
+import { writableFolder } from '../../base/cli/files/writable.ts'
 import { openPage } from '../../base/cli/open.ts'
 import { isWindows } from '../../base/cli/platform.ts'
-import { printError, printLine, printVerbatim } from '../../base/cli/print.ts'
-import { showProgress } from '../../base/cli/progress.ts'
 import { ROOT } from '../../base/cli/root.ts'
-import { writableFolder } from '../../base/cli/writable.ts'
+import { describeMutedCall } from '../../base/cli/terminal/mute-console.ts'
+import { printError, printLine, printVerbatim } from '../../base/cli/terminal/print.ts'
+import { showProgress } from '../../base/cli/terminal/progress.ts'
 import { prepareCopy } from '../../base/parts/prepare.ts'
 import { resolveExercise, resolveMarkedPart } from './exercise.ts'
 import { type Grade, type GradeOptions, grade } from './grade.ts'
 import { printNextSteps } from './next-steps.ts'
 import { rememberFailure } from './remember.ts'
 import { formatJUnit, printCounterexample, printGrade, printSteps } from './report.ts'
-import { sandboxFor } from './sandbox.ts'
+import { sandboxFor } from './runner/sandbox.ts'
+import { SubmissionRunner } from './runner/submission-runner.ts'
 import { explainScoreDrop } from './score-drop.ts'
-import { SubmissionRunner } from './submission-runner.ts'
 
 interface Options {
   readonly seeds: number
@@ -99,7 +99,7 @@ async function main(): Promise<number> {
     if (isWindows())
       throw new UsageError("--class doesn't run on native Windows; use WSL 2")
     const part = resolveMarkedPart(command.args[0] ?? '')
-    const { formatSheet, markClass, summarize } = await import('./mark-sheet.ts')
+    const { formatSheet, markClass, summarize } = await import('./class/mark-sheet.ts')
     const sandbox = options.sandbox ? sandboxFor(part) : null
     const seeds = { seeds: options.seeds, scenarioSeeds: SCENARIO_SEEDS }
     const rows = await markClass(options.class, { part, sandbox, ...seeds })
@@ -203,7 +203,7 @@ function outDirOf(exercise: string): string {
 async function gradeOnEverySave(name: string, options: Options): Promise<number> {
   let warmRunner = new SubmissionRunner()
   // Loaded lazily, because it brings in a web server.
-  const { rerunOnSave } = await import('../dotest/watch.ts')
+  const { rerunOnSave } = await import('../dotest/watch/watch.ts')
   return await rerunOnSave({
     root: ROOT,
     part: name,

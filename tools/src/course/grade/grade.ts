@@ -3,13 +3,13 @@
  */
 
 import { realpathSync } from 'node:fs'
-import type { MutedCall } from '../../base/cli/mute-console.ts'
+import type { MutedCall } from '../../base/cli/terminal/mute-console.ts'
 import { basePartName } from '../../base/parts/find.ts'
 import { LIVENESS_INVARIANTS } from '../../base/testlog/invariants.ts'
 import { pluralize } from '../../base/testlog/plural.ts'
 import { excusedNote } from '../../sim/diagnose/excused-note.ts'
 import { commandFor, OUTSIDE_TESTS } from '../dotest/failure.ts'
-import type { TestFailure as FailedTest } from '../dotest/tests.ts'
+import type { TestFailure as FailedTest } from '../dotest/vitest/tests.ts'
 import { addedCodeUsedBy } from '../exercise/added-code.ts'
 import { type ExercisePlan, readPlan, type Stage, shortName } from '../exercise/plan.ts'
 import {
@@ -32,10 +32,10 @@ import {
   type TracedFailure,
   unwrittenFailure,
 } from './failure.ts'
-import type { FailingSeed, RunnerStopped } from './protocol.ts'
 import { folderWithTest, logSchedule, logTest } from './replay.ts'
+import type { FailingSeed, RunnerStopped } from './runner/protocol.ts'
+import type { SubmissionRunner } from './runner/submission-runner.ts'
 import { writeSpoilerFreeChapter } from './spoiler-free.ts'
-import type { SubmissionRunner } from './submission-runner.ts'
 import { Trials } from './trials.ts'
 
 export interface GradeOptions {

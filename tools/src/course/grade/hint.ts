@@ -2,6 +2,7 @@
 import { stripVTControlCharacters } from 'node:util'
 import { failingLine, type TestError } from '../dotest/failure.ts'
 import { addedCodeUsedBy, type ExerciseLocation } from '../exercise/added-code.ts'
+import { findMethod } from '../exercise/editing/sources.ts'
 import {
   type KnownBug,
   parseSymbol,
@@ -10,7 +11,6 @@ import {
   shortName,
   updatesFor,
 } from '../exercise/plan.ts'
-import { findMethod } from '../exercise/sources.ts'
 
 export interface BugHint {
   /** The method's full name: `src/raft.ts#ConsensusModule.requestVote`. */

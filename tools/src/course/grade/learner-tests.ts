@@ -1,8 +1,8 @@
 /** The grader runs our tests. An exercise has copies, which may be edited. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { readText } from '../../base/cli/files/read-text.ts'
 import { relativePath, slashed } from '../../base/cli/platform.ts'
-import { readText } from '../../base/cli/read-text.ts'
 import type { TestError } from '../dotest/failure.ts'
 
 /** @param file relative to both folders. */

@@ -4,9 +4,14 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { writeFileAtomic } from '../../base/cli/atomic-write.ts'
+import { writeFileAtomic } from '../../base/cli/files/atomic-write.ts'
 import { isWindows } from '../../base/cli/platform.ts'
-import { colorize, printLine, printRow, printVerbatim } from '../../base/cli/print.ts'
+import {
+  colorize,
+  printLine,
+  printRow,
+  printVerbatim,
+} from '../../base/cli/terminal/print.ts'
 import { partsWithExercise, readPlan } from '../exercise/plan.ts'
 import type { Grade } from './grade.ts'
 

@@ -5,16 +5,16 @@
 
 import { cpSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
+import { readText } from '../../base/cli/files/read-text.ts'
+import { isWritable } from '../../base/cli/files/writable.ts'
 import { dotestCommand } from '../../base/cli/platform.ts'
-import { readText } from '../../base/cli/read-text.ts'
-import { isWritable } from '../../base/cli/writable.ts'
 import { fixTestImports, withImportsOfCopy } from '../../base/parts/copy.ts'
 import { listFilesRecursively } from '../../base/parts/files.ts'
 import { linkPackages, packageJsonFor } from '../../base/parts/packages.ts'
 import { type FailingCase, saveCase } from '../../sim/explore/case.ts'
 import { replayCaseCommand } from '../../sim/explore/report.ts'
 import { hasSameTestFile } from './learner-tests.ts'
-import type { FailingSeed } from './protocol.ts'
+import type { FailingSeed } from './runner/protocol.ts'
 import type { Trials } from './trials.ts'
 
 /** The folder for the copies, inside the exercise. */

@@ -5,7 +5,7 @@ import {
   printLine,
   printRow,
   printVerbatim,
-} from '../../base/cli/print.ts'
+} from '../../base/cli/terminal/print.ts'
 import { defineInvariant } from '../../base/testlog/invariants.ts'
 import type { GradeFailure } from './failure.ts'
 import type { Grade, GradeStep } from './grade.ts'

@@ -1,11 +1,11 @@
 /** Explains a drop in the score, since even a correct change can cause one. */
 
 import { createHash } from 'node:crypto'
-import { writeFileAtomic } from '../../base/cli/atomic-write.ts'
-import { readOptionalJson } from '../../base/cli/optional-file.ts'
-import { findBodies } from '../exercise/bodies.ts'
+import { writeFileAtomic } from '../../base/cli/files/atomic-write.ts'
+import { readOptionalJson } from '../../base/cli/files/optional-file.ts'
+import { findBodies } from '../exercise/editing/bodies.ts'
+import { readSourceFiles } from '../exercise/editing/sources.ts'
 import { shortName } from '../exercise/plan.ts'
-import { readSourceFiles } from '../exercise/sources.ts'
 import type { Grade } from './grade.ts'
 
 interface SavedGrade {

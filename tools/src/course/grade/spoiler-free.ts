@@ -1,7 +1,7 @@
 /** Writes a copy of a chapter that doesn't give away the solution. */
 import { readFileSync } from 'node:fs'
 import { dirname, join, posix } from 'node:path'
-import { writeFileAtomic } from '../../base/cli/atomic-write.ts'
+import { writeFileAtomic } from '../../base/cli/files/atomic-write.ts'
 import { relativePath } from '../../base/cli/platform.ts'
 import {
   type CodeBlock,
@@ -9,7 +9,7 @@ import {
   parseHeadings,
   parseLinks,
 } from '../../base/markdown/read.ts'
-import { bodyTexts } from '../exercise/bodies.ts'
+import { bodyTexts } from '../exercise/editing/bodies.ts'
 import {
   helperSymbols,
   methodsOf,

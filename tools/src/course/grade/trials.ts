@@ -1,6 +1,6 @@
 /** Runs a student's code, with the solution in place of its stubs and chosen methods. */
 
-import type { MutedCall } from '../../base/cli/mute-console.ts'
+import type { MutedCall } from '../../base/cli/terminal/mute-console.ts'
 import type { ExerciseLocation } from '../exercise/added-code.ts'
 import type { ExercisePlan } from '../exercise/plan.ts'
 import { SolutionPatcher, type SourceOverrides } from '../exercise/solution-patcher.ts'
@@ -9,8 +9,8 @@ import type {
   RunnerRequest,
   RunnerResponse,
   RunnerStopped,
-} from './protocol.ts'
-import { SubmissionRunner } from './submission-runner.ts'
+} from './runner/protocol.ts'
+import { SubmissionRunner } from './runner/submission-runner.ts'
 
 type Reply<Kind> = Extract<RunnerResponse, { kind: Kind }> | RunnerStopped
 

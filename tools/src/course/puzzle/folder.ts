@@ -1,10 +1,10 @@
 /** A puzzle's directory holds a buggy copy of a part and the failing run. */
 import { cpSync, existsSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { createFolderAtomic } from '../../base/cli/atomic-write.ts'
 import { UsageError } from '../../base/cli/exit.ts'
+import { createFolderAtomic } from '../../base/cli/files/atomic-write.ts'
+import { readText } from '../../base/cli/files/read-text.ts'
 import { relativePath, slashed } from '../../base/cli/platform.ts'
-import { readText } from '../../base/cli/read-text.ts'
 import { ROOT } from '../../base/cli/root.ts'
 import { fixTestImports, pathToRoot, withPathsToRoot } from '../../base/parts/copy.ts'
 import { type Files, findSource, listFilesRecursively } from '../../base/parts/files.ts'

@@ -6,10 +6,13 @@ import {
   printLine,
   printRow,
   printVerbatim,
-} from '../../base/cli/print.ts'
+} from '../../base/cli/terminal/print.ts'
 import { pluralize } from '../../base/testlog/plural.ts'
-import { describeSchedule, describeScheduleSize } from '../../sim/explore/describe.ts'
 import { formatMs, showDefinition } from '../../sim/explore/report.ts'
+import {
+  describeSchedule,
+  describeScheduleSize,
+} from '../../sim/explore/schedules/describe.ts'
 import { puzzleCodeDir, repoRelativePath } from './folder.ts'
 import type { GuessVerdict, PuzzleExplanation } from './judge.ts'
 import type { Attempt, Progress } from './progress.ts'

@@ -2,12 +2,15 @@
 import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
-import { writeFileAtomic } from '../../base/cli/atomic-write.ts'
 import { UsageError } from '../../base/cli/exit.ts'
+import { writeFileAtomic } from '../../base/cli/files/atomic-write.ts'
+import { readText } from '../../base/cli/files/read-text.ts'
+import {
+  parseVersionedJson,
+  toVersionedJson,
+} from '../../base/cli/files/versioned-json.ts'
 import { relativePath } from '../../base/cli/platform.ts'
-import { readText } from '../../base/cli/read-text.ts'
 import { ROOT } from '../../base/cli/root.ts'
-import { parseVersionedJson, toVersionedJson } from '../../base/cli/versioned-json.ts'
 
 /** Holds the reader's puzzles. Git ignores it. */
 export const PUZZLES_FOLDER = join(ROOT, 'puzzles')

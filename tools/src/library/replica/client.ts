@@ -8,7 +8,6 @@ import {
 } from '../../../../part7/src/client.ts'
 import { realClock } from '../../../../part7/src/operation/http/transport.ts'
 import { CallQueue } from './call-queue.ts'
-import { decode, encodeCommand } from './encoding.ts'
 import { ApplyError } from './machine.ts'
 import {
   READ_BARRIER,
@@ -17,6 +16,7 @@ import {
   toOutcome,
 } from './machine-store.ts'
 import type { Queries, Query } from './queries.ts'
+import { decode, encodeCommand } from './values/encoding.ts'
 
 export const STOPPED = 'this replica has stopped'
 

@@ -1,9 +1,9 @@
 /** What the pieces of one replica share. */
 import type { Logger } from 'pino'
 import type { Clock } from '../../../../part7/src/messages.ts'
-import type { LoggedChecks } from './logged-checks.ts'
+import type { LoggedChecks } from './checks/logged-checks.ts'
+import type { Trust } from './checks/trust.ts'
 import type { CheckEntry, StoreEvents } from './machine-store.ts'
-import type { Trust } from './trust.ts'
 import type { Warnings } from './warnings.ts'
 import type { WorkQueue } from './work-queue.ts'
 

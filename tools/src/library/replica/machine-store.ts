@@ -13,12 +13,12 @@ import {
   type Store,
   toEntry,
 } from '../../../../part7/src/sessions.ts'
-import { decode, encode } from './encoding.ts'
 import type { Labels } from './log-lines.ts'
 import { type AnyMachine, discardIfPromise, MUST_BE_SYNCHRONOUS } from './machine.ts'
-import { show } from './plain-data.ts'
 import { withStamp } from './stamp.ts'
-import { callUserCode, describeThrown } from './thrown.ts'
+import { decode, encode } from './values/encoding.ts'
+import { show } from './values/plain-data.ts'
+import { callUserCode, describeThrown } from './values/thrown.ts'
 
 /** In characters. A snapshot travels in whole lines, and each slice is one. */
 const SLICE_LENGTH = 32_000

@@ -16,7 +16,7 @@ import type { ServeOptions } from '../../../../part7/src/operation/node/serve.ts
 import { escapeControls } from '../../../../part7/src/operation/print.ts'
 import { discardIfPromise } from './machine.ts'
 import { callback, parseOptions } from './parse-options.ts'
-import { kindOf } from './plain-data.ts'
+import { kindOf } from './values/plain-data.ts'
 
 /** The defaults of `serve`. */
 const FIXED_OPTIONS = {

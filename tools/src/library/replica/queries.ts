@@ -9,11 +9,11 @@
  */
 import { EventEmitter, once } from 'node:events'
 import { NotDone } from '../../../../part7/src/client.ts'
-import { type Change, Copy } from './copy.ts'
-import { encode } from './encoding.ts'
 import type { LocalReplica } from './local-replica.ts'
 import { discardIfPromise } from './machine.ts'
-import { show } from './plain-data.ts'
+import { type Change, Copy } from './values/copy.ts'
+import { encode } from './values/encoding.ts'
+import { show } from './values/plain-data.ts'
 import { type Steps, timed } from './work-queue.ts'
 
 const READ_ONLY =

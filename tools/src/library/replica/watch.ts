@@ -1,7 +1,7 @@
 /** `replica.watch`: reruns a query on the local state whenever that may have changed. */
 import { setImmediate } from 'node:timers/promises'
-import { decode } from './encoding.ts'
 import type { StoreEvents } from './machine-store.ts'
+import { decode } from './values/encoding.ts'
 
 export interface WatchSource {
   readonly events: StoreEvents

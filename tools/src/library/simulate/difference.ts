@@ -1,6 +1,6 @@
 /** Compares plain data. Order counts, because `apply` can see it by iterating. */
 import { isDeepStrictEqual } from 'node:util'
-import { entriesOf, kindOf, show, stepTo } from '../replica/plain-data.ts'
+import { entriesOf, kindOf, show, stepTo } from '../replica/values/plain-data.ts'
 
 export interface Difference {
   readonly path: string

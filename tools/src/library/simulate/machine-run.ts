@@ -10,14 +10,14 @@ import { KeyValueNode, part as part7, TIGHT_LIMITS } from '../../../../part7/tes
 import { createWorkloadClient } from '../../../../part7/test/support/client.ts'
 import { testLogger } from '../../base/testlog/logger.ts'
 import { logTestEnd, logTestStart } from '../../base/testlog/test-markers.ts'
-import { withClients } from '../../sim/explore/clients.ts'
-import { generateSchedule } from '../../sim/explore/generate.ts'
-import { ScheduleRun } from '../../sim/explore/run.ts'
+import { ScheduleRun } from '../../sim/explore/run/run.ts'
+import { withClients } from '../../sim/explore/schedules/clients.ts'
+import { generateSchedule } from '../../sim/explore/schedules/generate.ts'
 import {
   FAULT_KINDS,
   type GeneratorOptions,
   type Schedule,
-} from '../../sim/explore/schedule.ts'
+} from '../../sim/explore/schedules/schedule.ts'
 import { evidenceOf, withEvidence } from '../../sim/simulator/evidence.ts'
 import {
   type ClientEnvironment,
@@ -30,12 +30,12 @@ import {
   silentLogger,
 } from '../../sim/simulator/index.ts'
 import { asViolation } from '../../sim/simulator/invariants/invariant.ts'
-import { decode, encodeCommand } from '../replica/encoding.ts'
 import { type Labels, translateLogLine } from '../replica/log-lines.ts'
 import { type AnyMachine, discardIfPromise } from '../replica/machine.ts'
 import { MachineStore, showOutcome } from '../replica/machine-store.ts'
-import { show } from '../replica/plain-data.ts'
-import { callUserCode, describeThrown } from '../replica/thrown.ts'
+import { decode, encodeCommand } from '../replica/values/encoding.ts'
+import { show } from '../replica/values/plain-data.ts'
+import { callUserCode, describeThrown } from '../replica/values/thrown.ts'
 import {
   type Lineage,
   MachineChecker,

@@ -4,10 +4,10 @@
  */
 
 import { InvariantViolation } from '../../sim/simulator/index.ts'
-import { decode, encode } from '../replica/encoding.ts'
 import type { AnyMachine } from '../replica/machine.ts'
 import { MachineStore } from '../replica/machine-store.ts'
-import { entriesOf, findUnstorable, kindOf, show } from '../replica/plain-data.ts'
+import { decode, encode } from '../replica/values/encoding.ts'
+import { entriesOf, findUnstorable, kindOf, show } from '../replica/values/plain-data.ts'
 import type { Step } from './checker.ts'
 import { withTimers } from './timers.ts'
 

@@ -1,4 +1,4 @@
-import type { InputLimits } from '../../base/cli/input-limits.ts'
+import type { InputLimits } from '../../base/cli/files/input-limits.ts'
 
 /** Allows over a million operations, and fits in a 2 GB heap. */
 export const HISTORY_LIMITS: InputLimits = {

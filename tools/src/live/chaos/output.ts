@@ -1,6 +1,6 @@
 /** Writes the files that `npm run chaos` and `npm run cluster` keep for the user. */
 import { mkdirSync } from 'node:fs'
-import { writeFileAtomic } from '../../base/cli/atomic-write.ts'
+import { writeFileAtomic } from '../../base/cli/files/atomic-write.ts'
 
 /** Takes the first name, counting from 1, that no other run has, even one saving now. */
 export function createNumberedFolder(pathOf: (number: number) => string): string {

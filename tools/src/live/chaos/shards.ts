@@ -1,6 +1,7 @@
 /** Splits a chaos run into shards for several machines, and merges their results. */
-import { colorize, printLine, printVerbatim } from '../../base/cli/print.ts'
+
 import { mergeShards, type ShardOptions, saveShard } from '../../base/cli/shard.ts'
+import { colorize, printLine, printVerbatim } from '../../base/cli/terminal/print.ts'
 import type { Outcome } from '../../base/testlog/event.ts'
 import type { RoundResult } from './round.ts'
 

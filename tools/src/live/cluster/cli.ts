@@ -5,10 +5,15 @@ import { basename, join, resolve } from 'node:path'
 import { createTempDir } from '../../base/cli/cleanup.ts'
 import { createProgram, integerOption } from '../../base/cli/command.ts'
 import { runMain, UsageError } from '../../base/cli/exit.ts'
+import { writableFolder } from '../../base/cli/files/writable.ts'
 import { openPage } from '../../base/cli/open.ts'
-import { colorize, printError, printLine, printVerbatim } from '../../base/cli/print.ts'
-import { unbroken } from '../../base/cli/wrap.ts'
-import { writableFolder } from '../../base/cli/writable.ts'
+import {
+  colorize,
+  printError,
+  printLine,
+  printVerbatim,
+} from '../../base/cli/terminal/print.ts'
+import { unbroken } from '../../base/cli/terminal/wrap.ts'
 import { checkPorts, type PortOptions, parsePort } from '../processes/port-options.ts'
 import { findServerProgram } from '../processes/program.ts'
 import type { MembershipView } from './membership.ts'

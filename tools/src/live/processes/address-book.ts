@@ -1,7 +1,10 @@
 /** Assigns IDs and ports to a cluster's servers, and can save them for a restart. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { parseVersionedJson, toVersionedJson } from '../../base/cli/versioned-json.ts'
+import {
+  parseVersionedJson,
+  toVersionedJson,
+} from '../../base/cli/files/versioned-json.ts'
 import {
   formatAddressFlag,
   formatClusterFlag,

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Agent } from 'undici'
-import { readLines } from '../../base/cli/lines.ts'
+import { readLines } from '../../base/cli/files/lines.ts'
 
 /** The delay before reconnecting to a server that is down. */
 const RETRY_MS = 30

@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { UsageError } from '../../base/cli/exit.ts'
 import { ROOT } from '../../base/cli/root.ts'
-import { unbroken } from '../../base/cli/wrap.ts'
+import { unbroken } from '../../base/cli/terminal/wrap.ts'
 import { basePartName, listParts, resolvePart } from '../../base/parts/find.ts'
 import {
   applyBug,

@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { execa } from 'execa'
 import { globSync } from 'tinyglobby'
-import { readText } from '../../base/cli/read-text.ts'
+import { readText } from '../../base/cli/files/read-text.ts'
 import { ROOT } from '../../base/cli/root.ts'
 
 /** The part of dependency-cruiser's output that is used here. */

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { applyPatch } from 'diff'
-import { unbroken } from '../../base/cli/wrap.ts'
+import { unbroken } from '../../base/cli/terminal/wrap.ts'
 import { applies, readPatchFiles } from '../../base/parts/patches.ts'
 import { findBindings } from '../../base/source/bindings.ts'
 

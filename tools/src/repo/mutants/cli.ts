@@ -6,7 +6,6 @@ import { assertPathSupported } from '../../base/cli/checkout-path.ts'
 import { createTempDir } from '../../base/cli/cleanup.ts'
 import { createProgram } from '../../base/cli/command.ts'
 import { runMain, UsageError } from '../../base/cli/exit.ts'
-import { colorize, colorizeDiff, printError, printLine } from '../../base/cli/print.ts'
 import { ROOT } from '../../base/cli/root.ts'
 import {
   mergeShards,
@@ -14,7 +13,13 @@ import {
   saveShard,
   withShardOptions,
 } from '../../base/cli/shard.ts'
-import { unbroken } from '../../base/cli/wrap.ts'
+import {
+  colorize,
+  colorizeDiff,
+  printError,
+  printLine,
+} from '../../base/cli/terminal/print.ts'
+import { unbroken } from '../../base/cli/terminal/wrap.ts'
 import { listFilesRecursively } from '../../base/parts/files.ts'
 import { listParts, rejectLearnerCode } from '../../base/parts/find.ts'
 import { classifyMutants, EQUIVALENTS_FILE, readEquivalents } from './equivalents.ts'

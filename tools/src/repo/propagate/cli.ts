@@ -1,11 +1,11 @@
 /** Makes a change across parts with one command. */
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
-import { writeFilesAtomic } from '../../base/cli/atomic-write.ts'
 import { createProgram } from '../../base/cli/command.ts'
 import { runMain, UsageError } from '../../base/cli/exit.ts'
-import { printError, printLine } from '../../base/cli/print.ts'
+import { writeFilesAtomic } from '../../base/cli/files/atomic-write.ts'
 import { ROOT } from '../../base/cli/root.ts'
+import { printError, printLine } from '../../base/cli/terminal/print.ts'
 import { listParts, rejectLearnerCode, resolvePart } from '../../base/parts/find.ts'
 import { readGallery } from '../../base/parts/gallery-bugs.ts'
 import { currentFileList, FILE_LIST } from '../../base/parts/released-part.ts'

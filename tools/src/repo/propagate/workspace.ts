@@ -5,9 +5,9 @@
 
 import { readFileSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { writeFilesAtomic } from '../../base/cli/atomic-write.ts'
+import { writeFilesAtomic } from '../../base/cli/files/atomic-write.ts'
+import { readOptionalJson } from '../../base/cli/files/optional-file.ts'
 import { changedFiles, gitPath, resolveCommit, textAt } from '../../base/cli/git.ts'
-import { readOptionalJson } from '../../base/cli/optional-file.ts'
 import { Edit } from './edit.ts'
 
 interface LastRun {

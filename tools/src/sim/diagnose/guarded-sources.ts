@@ -2,9 +2,9 @@
 import { createHash } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { writeFileAtomic } from '../../base/cli/atomic-write.ts'
+import { writeFileAtomic } from '../../base/cli/files/atomic-write.ts'
+import { cacheFolder } from '../../base/cli/files/writable.ts'
 import { ROOT } from '../../base/cli/root.ts'
-import { cacheFolder } from '../../base/cli/writable.ts'
 import { listFilesRecursively } from '../../base/parts/files.ts'
 
 /**

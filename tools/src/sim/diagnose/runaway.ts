@@ -1,7 +1,7 @@
 /** Reports of code that never finishes. */
 
 import { rmSync, writeFileSync } from 'node:fs'
-import { readOptionalJson } from '../../base/cli/optional-file.ts'
+import { readOptionalJson } from '../../base/cli/files/optional-file.ts'
 import type { Site } from '../../base/source/syntax-tree.ts'
 import { TERMINATION_INVARIANT } from '../../base/testlog/invariants.ts'
 

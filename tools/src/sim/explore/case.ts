@@ -1,10 +1,13 @@
 import { statSync } from 'node:fs'
-import { writeFileAtomic } from '../../base/cli/atomic-write.ts'
 import { UsageError } from '../../base/cli/exit.ts'
-import { readText } from '../../base/cli/read-text.ts'
-import { parseVersionedJson, toVersionedJson } from '../../base/cli/versioned-json.ts'
-import type { Violation } from './run.ts'
-import type { Schedule } from './schedule.ts'
+import { writeFileAtomic } from '../../base/cli/files/atomic-write.ts'
+import { readText } from '../../base/cli/files/read-text.ts'
+import {
+  parseVersionedJson,
+  toVersionedJson,
+} from '../../base/cli/files/versioned-json.ts'
+import type { Violation } from './run/run.ts'
+import type { Schedule } from './schedules/schedule.ts'
 
 /** A schedule that makes a part violate an invariant. It can be saved and replayed. */
 export interface FailingCase {

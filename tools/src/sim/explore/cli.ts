@@ -3,18 +3,18 @@
 import { parse, resolve } from 'node:path'
 import { redirectTempDir } from '../../base/cli/cleanup.ts'
 import { runMain, UsageError } from '../../base/cli/exit.ts'
-import { describeMutedCall, muteConsole } from '../../base/cli/mute-console.ts'
 import { dotestCommand, expandWildcards } from '../../base/cli/platform.ts'
+import { ROOT } from '../../base/cli/root.ts'
+import { mergeShards, saveShard } from '../../base/cli/shard.ts'
+import { describeMutedCall, muteConsole } from '../../base/cli/terminal/mute-console.ts'
 import {
   colorize,
   printError,
   printLine,
   printRow,
   printVerbatim,
-} from '../../base/cli/print.ts'
-import { ROOT } from '../../base/cli/root.ts'
-import { mergeShards, saveShard } from '../../base/cli/shard.ts'
-import { unbroken } from '../../base/cli/wrap.ts'
+} from '../../base/cli/terminal/print.ts'
+import { unbroken } from '../../base/cli/terminal/wrap.ts'
 import { compilePart } from '../../base/parts/compile.ts'
 import { isExerciseOrPuzzle, listParts, resolvePart } from '../../base/parts/find.ts'
 import { compileWithBug, findGalleryBug } from '../../base/parts/gallery-bugs.ts'
@@ -27,9 +27,6 @@ import { summarizeModelCheck } from '../model-check/describe.ts'
 import type { Part } from '../simulator/index.ts'
 import { readCase } from './case.ts'
 import { coverageLabel } from './coverage-labels.ts'
-import { Explorer, hadToBeKilled, mergeTallies, type SeedSearch } from './explorer.ts'
-import { generateSchedule } from './generate.ts'
-import { loadPart } from './load.ts'
 import {
   caseFromReport,
   createModelCheckTask,
@@ -59,8 +56,14 @@ import {
   showTimeline,
   showViolation,
 } from './report.ts'
-import { watchUncaughtErrors } from './run.ts'
-import { type GeneratorOptions, type Schedule, STABLE_SEEDS } from './schedule.ts'
+import { loadPart } from './run/load.ts'
+import { watchUncaughtErrors } from './run/run.ts'
+import { generateSchedule } from './schedules/generate.ts'
+import {
+  type GeneratorOptions,
+  type Schedule,
+  STABLE_SEEDS,
+} from './schedules/schedule.ts'
 import {
   assertScheduleSupported,
   computeSpeed,
@@ -72,7 +75,13 @@ import {
   stopwatch,
 } from './search.ts'
 import { logCase, writeTimeline } from './timeline.ts'
-import type { Tally } from './worker.ts'
+import {
+  Explorer,
+  hadToBeKilled,
+  mergeTallies,
+  type SeedSearch,
+} from './workers/explorer.ts'
+import type { Tally } from './workers/worker.ts'
 
 /** Identifies this command in shard files. */
 const COMMAND_NAME = 'explore'

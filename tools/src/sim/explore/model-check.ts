@@ -2,8 +2,8 @@
 
 import { Worker } from 'node:worker_threads'
 import { UsageError } from '../../base/cli/exit.ts'
-import { noteMutedCall } from '../../base/cli/mute-console.ts'
-import { showProgress } from '../../base/cli/progress.ts'
+import { noteMutedCall } from '../../base/cli/terminal/mute-console.ts'
+import { showProgress } from '../../base/cli/terminal/progress.ts'
 import { memoryBytes } from '../../base/cli/workers.ts'
 import { startWatchdog, type Watchdog } from '../diagnose/watchdog.ts'
 import { INCONCLUSIVE_REASONS } from '../model-check/monitor.ts'
@@ -20,9 +20,9 @@ import {
 } from '../model-check/task.ts'
 import type { Part } from '../simulator/index.ts'
 import type { FailingCase } from './case.ts'
-import type { ModelCheckJob, ModelCheckMessage } from './model-check-worker.ts'
 import type { ModelCheckOptions } from './options.ts'
-import { workerUrl } from './worker-url.ts'
+import type { ModelCheckJob, ModelCheckMessage } from './workers/model-check-worker.ts'
+import { workerUrl } from './workers/worker-url.ts'
 
 /** An event that takes longer than this is treated as an infinite loop. */
 const EVENT_TIMEOUT_MS = 60_000

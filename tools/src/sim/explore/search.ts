@@ -1,12 +1,16 @@
 import { UsageError } from '../../base/cli/exit.ts'
-import { type Progress, showProgress } from '../../base/cli/progress.ts'
+import { type Progress, showProgress } from '../../base/cli/terminal/progress.ts'
 import { cpuMsSince } from '../diagnose/watchdog.ts'
 import { FAULTS } from '../simulator/faults/index.ts'
 import type { Part } from '../simulator/index.ts'
 import type { ExploreOptions } from './options.ts'
-import type { ExplorerFaultName, GeneratorOptions, Schedule } from './schedule.ts'
-import { FAULT_KINDS, INDEPENDENT_KINDS } from './schedule.ts'
-import type { Tally } from './worker.ts'
+import type {
+  ExplorerFaultName,
+  GeneratorOptions,
+  Schedule,
+} from './schedules/schedule.ts'
+import { FAULT_KINDS, INDEPENDENT_KINDS } from './schedules/schedule.ts'
+import type { Tally } from './workers/worker.ts'
 
 /** The independently generated kinds are all membership operations. */
 const MEMBERSHIP_KINDS: readonly ExplorerFaultName[] = INDEPENDENT_KINDS

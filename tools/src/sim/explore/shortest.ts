@@ -1,7 +1,7 @@
 /** The shortest counterexample for each gallery bug, computed once and checked in. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { writeFileAtomic } from '../../base/cli/atomic-write.ts'
+import { writeFileAtomic } from '../../base/cli/files/atomic-write.ts'
 import { ROOT } from '../../base/cli/root.ts'
 import { compileWithBug, type GalleryBug } from '../../base/parts/gallery-bugs.ts'
 import { presetTasks } from '../model-check/presets.ts'

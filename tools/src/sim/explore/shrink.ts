@@ -1,8 +1,8 @@
 import { fitFaultToCluster } from '../simulator/faults/index.ts'
 import type { Part } from '../simulator/index.ts'
-import { runSchedule, type Violation } from './run.ts'
-import type { ClientPlan, Schedule, ScheduledFault } from './schedule.ts'
-import { explainSetupError } from './setup-error.ts'
+import { runSchedule, type Violation } from './run/run.ts'
+import { explainSetupError } from './run/setup-error.ts'
+import type { ClientPlan, Schedule, ScheduledFault } from './schedules/schedule.ts'
 
 export interface ShrinkResult {
   readonly schedule: Schedule

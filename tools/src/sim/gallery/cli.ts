@@ -2,7 +2,7 @@ import { resolve } from 'node:path'
 import { redirectTempDir } from '../../base/cli/cleanup.ts'
 import { createProgram } from '../../base/cli/command.ts'
 import { EXIT_USAGE, runMain, UsageError } from '../../base/cli/exit.ts'
-import { describeMutedCall, muteConsole } from '../../base/cli/mute-console.ts'
+import { describeMutedCall, muteConsole } from '../../base/cli/terminal/mute-console.ts'
 import {
   colorize,
   colorizeDiff,
@@ -10,17 +10,13 @@ import {
   printLine,
   printRow,
   printVerbatim,
-} from '../../base/cli/print.ts'
+} from '../../base/cli/terminal/print.ts'
 import {
   compileWithBug,
   findGalleryBug,
   type GalleryBug,
   readGallery,
 } from '../../base/parts/gallery-bugs.ts'
-import { describeScheduleSize } from '../explore/describe.ts'
-import { Explorer } from '../explore/explorer.ts'
-import { generateSchedule } from '../explore/generate.ts'
-import { loadPart } from '../explore/load.ts'
 import {
   EXIT_VIOLATION,
   type ExploreOptions,
@@ -28,12 +24,16 @@ import {
   withSearchOptions,
 } from '../explore/options.ts'
 import { type Finding, showCounterexample, showFinding } from '../explore/report.ts'
+import { loadPart } from '../explore/run/load.ts'
+import { describeScheduleSize } from '../explore/schedules/describe.ts'
+import { generateSchedule } from '../explore/schedules/generate.ts'
 import { generatorOptionsFor, showSearchProgress } from '../explore/search.ts'
 import {
   findShortestCase,
   readShortestCases,
   saveShortestCase,
 } from '../explore/shortest.ts'
+import { Explorer } from '../explore/workers/explorer.ts'
 
 /** If a bug needs more seeds than this, the schedule generator needs improving. */
 const DEFAULT_SEEDS = 10_000

@@ -2,7 +2,7 @@
  * Detects a missing `await` in a scenario. Without it, the scenario's checks run too
  * early or never, and it may pass without testing anything.
  */
-import { readOptionalText } from '../../base/cli/optional-file.ts'
+import { readOptionalText } from '../../base/cli/files/optional-file.ts'
 import { relativePath } from '../../base/cli/platform.ts'
 import { ROOT } from '../../base/cli/root.ts'
 

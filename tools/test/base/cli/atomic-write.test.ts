@@ -17,7 +17,7 @@ import {
   createFolderAtomic,
   writeFileAtomic,
   writeFilesAtomic,
-} from '../../../src/base/cli/atomic-write.ts'
+} from '../../../src/base/cli/files/atomic-write.ts'
 import { fillDiskAfter } from '../../support/full-disk.ts'
 import { makePipe } from '../../support/pipe.ts'
 import { tempFolder } from '../../support/temp-folder.ts'

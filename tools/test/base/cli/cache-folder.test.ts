@@ -2,7 +2,7 @@ import fs from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { cacheFolder } from '../../../src/base/cli/writable.ts'
+import { cacheFolder } from '../../../src/base/cli/files/writable.ts'
 import { tempFolder } from '../../support/temp-folder.ts'
 
 test("a read-only checkout's cache is copied, and the copy is writable", () => {

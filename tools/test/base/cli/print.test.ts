@@ -4,17 +4,17 @@ import { stripVTControlCharacters } from 'node:util'
 import fc from 'fast-check'
 import { expect, test, vi } from 'vitest'
 import { ROOT } from '../../../src/base/cli/root.ts'
-import { applyStyle } from '../../../src/base/cli/styles.ts'
-import { unbroken, wrapText } from '../../../src/base/cli/wrap.ts'
+import { applyStyle } from '../../../src/base/cli/terminal/styles.ts'
+import { unbroken, wrapText } from '../../../src/base/cli/terminal/wrap.ts'
 import { prettyLine } from '../../../src/base/testlog/pretty.ts'
 import { seeded } from '../../../src/sim/harness/seeded.ts'
 
 /** The module decides on color when it loads, so each setting gets its own copy. */
 async function loadPrint(
   color: '0' | '1',
-): Promise<typeof import('../../../src/base/cli/print.ts')> {
+): Promise<typeof import('../../../src/base/cli/terminal/print.ts')> {
   vi.stubEnv('NO_COLOR', '').stubEnv('FORCE_COLOR', color)
-  const url = `${join(ROOT, 'tools/src/base/cli/print.ts')}?color=${color}`
+  const url = `${join(ROOT, 'tools/src/base/cli/terminal/print.ts')}?color=${color}`
   return await import(url).finally(vi.unstubAllEnvs)
 }
 

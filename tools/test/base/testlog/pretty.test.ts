@@ -1,9 +1,9 @@
 import { stripVTControlCharacters } from 'node:util'
 import { expect, test } from 'vitest'
-import { supportsColor } from '../../../src/base/cli/print.ts'
+import { supportsColor } from '../../../src/base/cli/terminal/print.ts'
 import type { TestLogLine } from '../../../src/base/testlog/event.ts'
 import { prettyLine } from '../../../src/base/testlog/pretty.ts'
-import { LogPrinter } from '../../../src/course/dotest/log-printer.ts'
+import { LogPrinter } from '../../../src/course/dotest/output/log-printer.ts'
 import { captureOutput } from '../../support/capture-output.ts'
 
 const LINE: TestLogLine = {

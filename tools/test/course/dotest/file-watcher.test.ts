@@ -2,7 +2,7 @@
 import { mkdirSync, renameSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeEach, expect, test } from 'vitest'
-import { FileWatcher } from '../../../src/course/dotest/file-watcher.ts'
+import { FileWatcher } from '../../../src/course/dotest/watch/file-watcher.ts'
 import { tempFolder } from '../../support/temp-folder.ts'
 
 let partDir = ''

@@ -3,7 +3,10 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { describeCommand } from '../../../src/base/testlog/command.ts'
 import { KNOWN_EVENTS } from '../../../src/base/testlog/event.ts'
-import { LogPrinter, type PrintMode } from '../../../src/course/dotest/log-printer.ts'
+import {
+  LogPrinter,
+  type PrintMode,
+} from '../../../src/course/dotest/output/log-printer.ts'
 import { seeded } from '../../../src/sim/harness/index.ts'
 import { captureOutput } from '../../support/capture-output.ts'
 import { logOf } from '../../visualizer/logs.ts'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { printTestErrors } from '../../../src/course/dotest/print.ts'
+import { printTestErrors } from '../../../src/course/dotest/output/print.ts'
 import { captureOutput } from '../../support/capture-output.ts'
 
 function printed(messages: readonly string[]): string[] {

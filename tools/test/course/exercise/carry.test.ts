@@ -8,8 +8,8 @@ import {
   printBlock,
 } from '../../../src/base/source/declarations.ts'
 import { findSyntaxError } from '../../../src/base/source/definitions.ts'
-import { isWritten, stubOutBodies } from '../../../src/course/exercise/bodies.ts'
-import { carryFile } from '../../../src/course/exercise/carry.ts'
+import { carryFile } from '../../../src/course/exercise/carry/carry.ts'
+import { isWritten, stubOutBodies } from '../../../src/course/exercise/editing/bodies.ts'
 import { shortName } from '../../../src/course/exercise/plan.ts'
 import { seeded } from '../../../src/sim/harness/index.ts'
 

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { transformSync } from 'esbuild'
 import { expect, test } from 'vitest'
-import { readText } from '../../../src/base/cli/read-text.ts'
+import { readText } from '../../../src/base/cli/files/read-text.ts'
 import { ROOT } from '../../../src/base/cli/root.ts'
 import {
   leafDeclarations,
@@ -12,10 +12,11 @@ import {
   printBlock,
 } from '../../../src/base/source/declarations.ts'
 import { groupBy } from '../../../src/base/testlog/collections.ts'
-import { bodyTexts } from '../../../src/course/exercise/bodies.ts'
-import { withOwnImports } from '../../../src/course/exercise/imports.ts'
+import { pendingUpdates } from '../../../src/course/exercise/carry/pending-updates.ts'
+import { bodyTexts } from '../../../src/course/exercise/editing/bodies.ts'
+import { withOwnImports } from '../../../src/course/exercise/editing/imports.ts'
+import { readSourceFiles } from '../../../src/course/exercise/editing/sources.ts'
 import { makeExercise } from '../../../src/course/exercise/make.ts'
-import { pendingUpdates } from '../../../src/course/exercise/pending-updates.ts'
 import {
   helperOwners,
   parseSymbol,
@@ -24,7 +25,6 @@ import {
   updatesFor,
 } from '../../../src/course/exercise/plan.ts'
 import { patchBlock } from '../../../src/course/exercise/solution-patcher.ts'
-import { readSourceFiles } from '../../../src/course/exercise/sources.ts'
 import { runTypeChecker } from '../../../src/sim/diagnose/type-errors.ts'
 import { newFolderPath, SLOW } from './copy.ts'
 

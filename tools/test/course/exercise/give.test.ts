@@ -2,7 +2,7 @@
 import { existsSync, lstatSync, readdirSync, renameSync, symlinkSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
-import { readText } from '../../../src/base/cli/read-text.ts'
+import { readText } from '../../../src/base/cli/files/read-text.ts'
 import { ROOT } from '../../../src/base/cli/root.ts'
 import { giveMethod, giveMethods } from '../../../src/course/exercise/give.ts'
 import { makeExercise } from '../../../src/course/exercise/make.ts'

@@ -3,10 +3,13 @@
 import { cpSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
-import { readText } from '../../../src/base/cli/read-text.ts'
+import { readText } from '../../../src/base/cli/files/read-text.ts'
 import { ROOT } from '../../../src/base/cli/root.ts'
-import { notYetStatement, replaceBodies } from '../../../src/course/exercise/bodies.ts'
-import { NOTHING_CARRIED } from '../../../src/course/exercise/carry-folder.ts'
+import { NOTHING_CARRIED } from '../../../src/course/exercise/carry/carry-folder.ts'
+import {
+  notYetStatement,
+  replaceBodies,
+} from '../../../src/course/exercise/editing/bodies.ts'
 import { giveMethod } from '../../../src/course/exercise/give.ts'
 import { makeExercise } from '../../../src/course/exercise/make.ts'
 import { newFolderPath } from './copy.ts'

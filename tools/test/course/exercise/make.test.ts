@@ -6,12 +6,12 @@ import { ROOT } from '../../../src/base/cli/root.ts'
 import { parseHeadings } from '../../../src/base/markdown/read.ts'
 import { listParts } from '../../../src/base/parts/find.ts'
 import { findDefinitions } from '../../../src/base/source/definitions.ts'
+import { isGoneFor } from '../../../src/course/exercise/carry/carry-folder.ts'
 import {
   findBodies,
   isWritten,
   stubOutBodies,
-} from '../../../src/course/exercise/bodies.ts'
-import { isGoneFor } from '../../../src/course/exercise/carry-folder.ts'
+} from '../../../src/course/exercise/editing/bodies.ts'
 import { giveMethod } from '../../../src/course/exercise/give.ts'
 import { makeExercise } from '../../../src/course/exercise/make.ts'
 import {

@@ -8,7 +8,7 @@ import { applyBug, readGallery } from '../../../src/base/parts/gallery-bugs.ts'
 import { linkPackages } from '../../../src/base/parts/packages.ts'
 import { readReleasedPart } from '../../../src/base/parts/released-part.ts'
 import { RELEASES } from '../../../src/base/parts/releases.ts'
-import { bodyTexts, replaceBodies } from '../../../src/course/exercise/bodies.ts'
+import { bodyTexts, replaceBodies } from '../../../src/course/exercise/editing/bodies.ts'
 import { makeExercise } from '../../../src/course/exercise/make.ts'
 import {
   readArchive,

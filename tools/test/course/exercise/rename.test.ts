@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { rename } from '../../../src/course/exercise/rename.ts'
+import { rename } from '../../../src/course/exercise/editing/rename.ts'
 import { seeded } from '../../../src/sim/harness/index.ts'
 
 /** Statements before and after `limit` becomes `max`, and `A.size` becomes `count`. */

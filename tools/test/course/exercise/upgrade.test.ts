@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { readText } from '../../../src/base/cli/read-text.ts'
+import { readText } from '../../../src/base/cli/files/read-text.ts'
 import { ROOT } from '../../../src/base/cli/root.ts'
 import { FOLDER_FORMAT, linkPackages } from '../../../src/base/parts/packages.ts'
 import { makeExercise } from '../../../src/course/exercise/make.ts'

@@ -8,8 +8,8 @@ import {
   explainTestFailure,
   explainViolation,
 } from '../../../src/course/grade/failure.ts'
-import type { FailingSeed } from '../../../src/course/grade/protocol.ts'
 import { formatJUnit } from '../../../src/course/grade/report.ts'
+import type { FailingSeed } from '../../../src/course/grade/runner/protocol.ts'
 import { createExercise } from '../exercise/copy.ts'
 
 const context = {

@@ -4,13 +4,13 @@ import { join } from 'node:path'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { listFilesRecursively } from '../../../src/base/parts/files.ts'
-import { copySources, fillIn } from '../../../src/course/grade/assemble.ts'
+import { copySources, fillIn } from '../../../src/course/grade/class/assemble.ts'
 import {
   listEntries,
   listStudents,
   type Student,
-} from '../../../src/course/grade/students.ts'
-import { findSubmission } from '../../../src/course/grade/submissions.ts'
+} from '../../../src/course/grade/class/students.ts'
+import { findSubmission } from '../../../src/course/grade/class/submissions.ts'
 import { seeded } from '../../../src/sim/harness/index.ts'
 import { writeFiles } from '../../support/temp-folder.ts'
 import { newFolderPath } from '../exercise/copy.ts'

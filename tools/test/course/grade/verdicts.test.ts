@@ -14,11 +14,11 @@ import {
   isWorthExploring,
   markFor,
   NOT_RUN,
-} from '../../../src/course/grade/mark.ts'
-import { formatSheet, summarize } from '../../../src/course/grade/mark-sheet.ts'
-import { markStudent } from '../../../src/course/grade/mark-student.ts'
-import { MarkingRun } from '../../../src/course/grade/marking-run.ts'
-import type { RunnerRequest } from '../../../src/course/grade/protocol.ts'
+} from '../../../src/course/grade/class/mark.ts'
+import { formatSheet, summarize } from '../../../src/course/grade/class/mark-sheet.ts'
+import { markStudent } from '../../../src/course/grade/class/mark-student.ts'
+import { MarkingRun } from '../../../src/course/grade/class/marking-run.ts'
+import type { RunnerRequest } from '../../../src/course/grade/runner/protocol.ts'
 import { newFolderPath } from '../exercise/copy.ts'
 import { oldExercise } from '../exercise/old-folders.ts'
 

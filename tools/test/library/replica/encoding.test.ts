@@ -2,14 +2,14 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { counter } from '../../../../examples/counter.ts'
 import { Sessions, toCommand } from '../../../../part7/src/sessions.ts'
+import { MachineStore, toOperation } from '../../../src/library/replica/machine-store.ts'
 import {
   decode,
   encode,
   encodeCommand,
   machineId,
-} from '../../../src/library/replica/encoding.ts'
-import { hashState } from '../../../src/library/replica/hash.ts'
-import { MachineStore, toOperation } from '../../../src/library/replica/machine-store.ts'
+} from '../../../src/library/replica/values/encoding.ts'
+import { hashState } from '../../../src/library/replica/values/hash.ts'
 import { runToEnd } from '../../../src/library/replica/work-queue.ts'
 import { seeded } from '../../../src/sim/harness/index.ts'
 

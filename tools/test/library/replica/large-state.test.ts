@@ -3,9 +3,9 @@
 /** Real replicas, whose queries and hashes take more than one turn of the event loop. */
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { counter } from '../../../../examples/counter.ts'
-import { Copy } from '../../../src/library/replica/copy.ts'
+import { StateCheck } from '../../../src/library/replica/checks/state-check.ts'
 import { startReplica } from '../../../src/library/replica/index.ts'
-import { StateCheck } from '../../../src/library/replica/state-check.ts'
+import { Copy } from '../../../src/library/replica/values/copy.ts'
 import { WorkQueue } from '../../../src/library/replica/work-queue.ts'
 import { planCluster } from './fixtures.ts'
 

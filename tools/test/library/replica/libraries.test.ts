@@ -8,13 +8,13 @@ import _ from 'lodash'
 import rfdc from 'rfdc'
 import { expect, test } from 'vitest'
 import { z } from 'zod'
-import { decode, encode } from '../../../src/library/replica/encoding.ts'
 import {
   MachineStore,
   toOperation,
   toOutcome,
 } from '../../../src/library/replica/machine-store.ts'
 import { stampsFor } from '../../../src/library/replica/stamp.ts'
+import { decode, encode } from '../../../src/library/replica/values/encoding.ts'
 import { seeded } from '../../../src/sim/harness/index.ts'
 import { hostQueries, useTickingClock } from './query-host.ts'
 

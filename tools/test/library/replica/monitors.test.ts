@@ -3,12 +3,12 @@ import { once } from 'node:events'
 import { PassThrough, Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
-import { encode } from '../../../src/library/replica/encoding.ts'
 import {
   STORE_LABELS,
   toCheckOperation,
 } from '../../../src/library/replica/machine-store.ts'
 import { paceSnapshots } from '../../../src/library/replica/snapshot-pacing.ts'
+import { encode } from '../../../src/library/replica/values/encoding.ts'
 import { watch } from '../../../src/library/replica/watch.ts'
 import { createCluster, createServer, type List, push, toCommand } from './shared-log.ts'
 

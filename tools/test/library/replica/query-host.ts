@@ -1,9 +1,9 @@
 /** One replica's queries, on a clock that ticks only when it's read. */
 import { onTestFinished, vi } from 'vitest'
 import { realClock } from '../../../../part7/src/operation/http/transport.ts'
-import { decode } from '../../../src/library/replica/encoding.ts'
+import { Trust } from '../../../src/library/replica/checks/trust.ts'
 import { Queries, type Query } from '../../../src/library/replica/queries.ts'
-import { Trust } from '../../../src/library/replica/trust.ts'
+import { decode } from '../../../src/library/replica/values/encoding.ts'
 import { WorkQueue } from '../../../src/library/replica/work-queue.ts'
 import { createServer } from './shared-log.ts'
 

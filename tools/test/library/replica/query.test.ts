@@ -5,7 +5,7 @@ import { format, inspect, isDeepStrictEqual, types } from 'node:util'
 import { deserialize, serialize } from 'node:v8'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { decode, encode } from '../../../src/library/replica/encoding.ts'
+import { decode, encode } from '../../../src/library/replica/values/encoding.ts'
 import { seeded } from '../../../src/sim/harness/index.ts'
 import { hostQueries } from './query-host.ts'
 

@@ -5,8 +5,11 @@ import { pino } from 'pino'
 import { onTestFinished, vi } from 'vitest'
 import type { Operation } from '../../../../part7/src/kv.ts'
 import { realClock } from '../../../../part7/src/operation/http/transport.ts'
-import { encode } from '../../../src/library/replica/encoding.ts'
-import { LoggedChecks } from '../../../src/library/replica/logged-checks.ts'
+import { LoggedChecks } from '../../../src/library/replica/checks/logged-checks.ts'
+import { OutcomeRecord } from '../../../src/library/replica/checks/outcome-record.ts'
+import { ReplayGuard } from '../../../src/library/replica/checks/replay.ts'
+import { StateCheck } from '../../../src/library/replica/checks/state-check.ts'
+import { Trust } from '../../../src/library/replica/checks/trust.ts'
 import {
   type CheckEntry,
   MachineStore,
@@ -14,11 +17,8 @@ import {
   toCheckOperation,
   toOperation,
 } from '../../../src/library/replica/machine-store.ts'
-import { OutcomeRecord } from '../../../src/library/replica/outcome-record.ts'
-import { ReplayGuard } from '../../../src/library/replica/replay.ts'
 import { stampsFor } from '../../../src/library/replica/stamp.ts'
-import { StateCheck } from '../../../src/library/replica/state-check.ts'
-import { Trust } from '../../../src/library/replica/trust.ts'
+import { encode } from '../../../src/library/replica/values/encoding.ts'
 import { Warnings } from '../../../src/library/replica/warnings.ts'
 import { WorkQueue } from '../../../src/library/replica/work-queue.ts'
 import { tempFolder } from '../../support/temp-folder.ts'

@@ -1,8 +1,8 @@
 import nodeCrypto from 'node:crypto'
 import { expect, onTestFinished, test } from 'vitest'
-import { encode } from '../../../src/library/replica/encoding.ts'
 import { MachineStore, toOperation } from '../../../src/library/replica/machine-store.ts'
 import { stampsFor, withStamp } from '../../../src/library/replica/stamp.ts'
+import { encode } from '../../../src/library/replica/values/encoding.ts'
 
 const stampWith = (dots: string) => `loyw3v5n${dots}1x2y3z4w5v`
 const STAMP = stampWith('.')

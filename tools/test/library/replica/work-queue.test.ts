@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { Copy } from '../../../src/library/replica/copy.ts'
-import { hashState } from '../../../src/library/replica/hash.ts'
+import { Copy } from '../../../src/library/replica/values/copy.ts'
+import { hashState } from '../../../src/library/replica/values/hash.ts'
 import { WorkQueue } from '../../../src/library/replica/work-queue.ts'
 
 /** Each step takes 2 ms. */

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { inspect } from 'node:util'
 import { getEachMessage, sendMessage } from 'execa'
 import { listFilesRecursively } from '../../../src/base/parts/files.ts'
-import { PartTests } from '../../../src/course/dotest/tests.ts'
+import { PartTests } from '../../../src/course/dotest/vitest/tests.ts'
 import type { CommandResult, ProgramInvocation } from './scratch.ts'
 
 const originalEnv = { ...process.env }

@@ -3,11 +3,11 @@ import { copyFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { FileStorage } from '../../../../part3/src/storage.ts'
-import { mergeShards, saveShard } from '../../../src/base/cli/shard.ts'
 import {
   parseVersionedJson,
   toVersionedJson,
-} from '../../../src/base/cli/versioned-json.ts'
+} from '../../../src/base/cli/files/versioned-json.ts'
+import { mergeShards, saveShard } from '../../../src/base/cli/shard.ts'
 import { readCase, saveCase } from '../../../src/sim/explore/case.ts'
 import { runHere } from '../../support/run-here.ts'
 import { sharedTempFolder } from '../../support/temp-folder.ts'

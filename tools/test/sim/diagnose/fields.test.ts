@@ -12,7 +12,7 @@ import { parseStubError } from '../../../src/sim/diagnose/stub.ts'
 import {
   hadToBeKilled,
   TERMINATION_INVARIANT,
-} from '../../../src/sim/explore/explorer.ts'
+} from '../../../src/sim/explore/workers/explorer.ts'
 
 const location = {
   root: ROOT,

@@ -3,15 +3,15 @@ import { expect, test } from 'vitest'
 import { compilePart } from '../../../src/base/parts/compile.ts'
 import { compileWithBug, findGalleryBug } from '../../../src/base/parts/gallery-bugs.ts'
 import { caseSchema } from '../../../src/sim/explore/case-schema.ts'
-import { describeSchedule } from '../../../src/sim/explore/describe.ts'
+import { loadPart } from '../../../src/sim/explore/run/load.ts'
+import { describeSchedule } from '../../../src/sim/explore/schedules/describe.ts'
+import type { Schedule } from '../../../src/sim/explore/schedules/schedule.ts'
+import { assertScheduleSupported } from '../../../src/sim/explore/search.ts'
 import {
   type DirectoryScenario,
   type OpenDirectory,
   runDirectoryScenario,
-} from '../../../src/sim/explore/directory-scenario.ts'
-import { loadPart } from '../../../src/sim/explore/load.ts'
-import type { Schedule } from '../../../src/sim/explore/schedule.ts'
-import { assertScheduleSupported } from '../../../src/sim/explore/search.ts'
+} from '../../../src/sim/explore/storage/directory-scenario.ts'
 import { testAtSizes } from '../../support/sizes.ts'
 import { defaultSchedule } from './helpers.ts'
 

@@ -2,10 +2,10 @@
 import { expect, test } from 'vitest'
 import { compilePart } from '../../../src/base/parts/compile.ts'
 import { caseSchema } from '../../../src/sim/explore/case-schema.ts'
-import { describeSchedule } from '../../../src/sim/explore/describe.ts'
-import { loadPart } from '../../../src/sim/explore/load.ts'
-import { runSchedule } from '../../../src/sim/explore/run.ts'
-import type { Schedule } from '../../../src/sim/explore/schedule.ts'
+import { loadPart } from '../../../src/sim/explore/run/load.ts'
+import { runSchedule } from '../../../src/sim/explore/run/run.ts'
+import { describeSchedule } from '../../../src/sim/explore/schedules/describe.ts'
+import type { Schedule } from '../../../src/sim/explore/schedules/schedule.ts'
 import { loadEditedPart } from './helpers.ts'
 
 const NO_FAULTS: Schedule = {

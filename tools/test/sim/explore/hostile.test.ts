@@ -6,10 +6,13 @@ import { describe, expect, test, vi } from 'vitest'
 import { ROOT } from '../../../src/base/cli/root.ts'
 import { compilePart } from '../../../src/base/parts/compile.ts'
 import { readCase, saveCase } from '../../../src/sim/explore/case.ts'
-import { Explorer, TERMINATION_INVARIANT } from '../../../src/sim/explore/explorer.ts'
-import { loadPart } from '../../../src/sim/explore/load.ts'
-import { runSchedule } from '../../../src/sim/explore/run.ts'
+import { loadPart } from '../../../src/sim/explore/run/load.ts'
+import { runSchedule } from '../../../src/sim/explore/run/run.ts'
 import { generatorOptionsFor } from '../../../src/sim/explore/search.ts'
+import {
+  Explorer,
+  TERMINATION_INVARIANT,
+} from '../../../src/sim/explore/workers/explorer.ts'
 import { makePipe } from '../../support/pipe.ts'
 import { run, toolCommand } from '../../support/start-command.ts'
 import { sharedTempFolder } from '../../support/temp-folder.ts'

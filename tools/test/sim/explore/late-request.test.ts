@@ -2,10 +2,10 @@
 import { expect, test } from 'vitest'
 import { compilePart } from '../../../src/base/parts/compile.ts'
 import { compileWithBug, findGalleryBug } from '../../../src/base/parts/gallery-bugs.ts'
-import { generateSchedule } from '../../../src/sim/explore/generate.ts'
-import { loadPart } from '../../../src/sim/explore/load.ts'
-import { runSchedule } from '../../../src/sim/explore/run.ts'
-import { STABLE_SEEDS } from '../../../src/sim/explore/schedule.ts'
+import { loadPart } from '../../../src/sim/explore/run/load.ts'
+import { runSchedule } from '../../../src/sim/explore/run/run.ts'
+import { generateSchedule } from '../../../src/sim/explore/schedules/generate.ts'
+import { STABLE_SEEDS } from '../../../src/sim/explore/schedules/schedule.ts'
 import { generatorOptionsFor } from '../../../src/sim/explore/search.ts'
 
 test('a held request exposes a leader that trusts a reply’s term, in seeds that no grade uses', async () => {

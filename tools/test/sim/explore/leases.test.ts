@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
 import { compilePart } from '../../../src/base/parts/compile.ts'
 import { caseSchema } from '../../../src/sim/explore/case-schema.ts'
-import { describeSchedule } from '../../../src/sim/explore/describe.ts'
-import { generateSchedule } from '../../../src/sim/explore/generate.ts'
-import { loadPart } from '../../../src/sim/explore/load.ts'
-import { runSchedule } from '../../../src/sim/explore/run.ts'
+import { loadPart } from '../../../src/sim/explore/run/load.ts'
+import { runSchedule } from '../../../src/sim/explore/run/run.ts'
+import { describeSchedule } from '../../../src/sim/explore/schedules/describe.ts'
+import { generateSchedule } from '../../../src/sim/explore/schedules/generate.ts'
 import {
   assertScheduleSupported,
   generatorOptionsFor,

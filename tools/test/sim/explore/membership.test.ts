@@ -1,9 +1,12 @@
 import { expect, test } from 'vitest'
 import { compilePart } from '../../../src/base/parts/compile.ts'
-import { withDivergence } from '../../../src/sim/explore/divergence.ts'
-import { loadPart } from '../../../src/sim/explore/load.ts'
-import { runSchedule } from '../../../src/sim/explore/run.ts'
-import { FAULT_KINDS, type Schedule } from '../../../src/sim/explore/schedule.ts'
+import { loadPart } from '../../../src/sim/explore/run/load.ts'
+import { runSchedule } from '../../../src/sim/explore/run/run.ts'
+import { withDivergence } from '../../../src/sim/explore/schedules/divergence.ts'
+import {
+  FAULT_KINDS,
+  type Schedule,
+} from '../../../src/sim/explore/schedules/schedule.ts'
 import { generatorOptionsFor } from '../../../src/sim/explore/search.ts'
 import { takeCoverage } from '../../../src/sim/simulator/coverage.ts'
 import { quote } from '../../support/quote.ts'

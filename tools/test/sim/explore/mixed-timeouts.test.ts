@@ -1,11 +1,14 @@
 import { expect, test } from 'vitest'
 import { compilePart } from '../../../src/base/parts/compile.ts'
 import { caseSchema } from '../../../src/sim/explore/case-schema.ts'
-import { describeSchedule } from '../../../src/sim/explore/describe.ts'
-import { generateSchedule } from '../../../src/sim/explore/generate.ts'
-import { loadPart } from '../../../src/sim/explore/load.ts'
-import { runSchedule } from '../../../src/sim/explore/run.ts'
-import { type Schedule, STABLE_SEEDS } from '../../../src/sim/explore/schedule.ts'
+import { loadPart } from '../../../src/sim/explore/run/load.ts'
+import { runSchedule } from '../../../src/sim/explore/run/run.ts'
+import { describeSchedule } from '../../../src/sim/explore/schedules/describe.ts'
+import { generateSchedule } from '../../../src/sim/explore/schedules/generate.ts'
+import {
+  type Schedule,
+  STABLE_SEEDS,
+} from '../../../src/sim/explore/schedules/schedule.ts'
 import { generatorOptionsFor } from '../../../src/sim/explore/search.ts'
 import type { Part } from '../../../src/sim/simulator/part.ts'
 import { quote } from '../../support/quote.ts'

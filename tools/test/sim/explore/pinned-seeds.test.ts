@@ -6,9 +6,9 @@
 import { createHash } from 'node:crypto'
 import { expect, test } from 'vitest'
 import { compilePart } from '../../../src/base/parts/compile.ts'
-import { generateSchedule } from '../../../src/sim/explore/generate.ts'
-import { loadPart } from '../../../src/sim/explore/load.ts'
 import { type ExploreOptions, exploreCommand } from '../../../src/sim/explore/options.ts'
+import { loadPart } from '../../../src/sim/explore/run/load.ts'
+import { generateSchedule } from '../../../src/sim/explore/schedules/generate.ts'
 import { generatorOptionsFor } from '../../../src/sim/explore/search.ts'
 
 test.each([

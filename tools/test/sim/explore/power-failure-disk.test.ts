@@ -1,8 +1,8 @@
 import fs from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { PowerFailureDisk } from '../../../src/sim/explore/power-failure-disk.ts'
-import { inTempDirectory } from '../../../src/sim/explore/wal-scenario.ts'
+import { PowerFailureDisk } from '../../../src/sim/explore/storage/power-failure-disk.ts'
+import { inTempDirectory } from '../../../src/sim/explore/storage/wal-scenario.ts'
 
 type Write = (fd: number, path: string) => void
 

@@ -4,17 +4,20 @@ import { pino } from 'pino'
 import { expect, test } from 'vitest'
 import { compilePart } from '../../../src/base/parts/compile.ts'
 import { testLogger } from '../../../src/base/testlog/logger.ts'
-import { generateSchedule } from '../../../src/sim/explore/generate.ts'
-import { loadPart } from '../../../src/sim/explore/load.ts'
-import { runSchedule } from '../../../src/sim/explore/run.ts'
-import { FAULT_KINDS, type Schedule } from '../../../src/sim/explore/schedule.ts'
+import { loadPart } from '../../../src/sim/explore/run/load.ts'
+import { runSchedule } from '../../../src/sim/explore/run/run.ts'
+import { generateSchedule } from '../../../src/sim/explore/schedules/generate.ts'
+import {
+  FAULT_KINDS,
+  type Schedule,
+} from '../../../src/sim/explore/schedules/schedule.ts'
 import { generatorOptionsFor } from '../../../src/sim/explore/search.ts'
 import {
   inTempDirectory,
   reusingTempDirectories,
   runWalScenario,
   type WalScenario,
-} from '../../../src/sim/explore/wal-scenario.ts'
+} from '../../../src/sim/explore/storage/wal-scenario.ts'
 import type { Part } from '../../../src/sim/simulator/part.ts'
 import { defaultSchedule, findFailingSeed } from './helpers.ts'
 

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
+import { runSchedule } from '../../../src/sim/explore/run/run.ts'
 import {
   describeSchedule,
   describeScheduleSize,
-} from '../../../src/sim/explore/describe.ts'
-import { runSchedule } from '../../../src/sim/explore/run.ts'
-import type { Schedule } from '../../../src/sim/explore/schedule.ts'
+} from '../../../src/sim/explore/schedules/describe.ts'
+import type { Schedule } from '../../../src/sim/explore/schedules/schedule.ts'
 import { shrink } from '../../../src/sim/explore/shrink.ts'
 import { findFailingSeed } from './helpers.ts'
 

@@ -1,10 +1,13 @@
 import { expect, test } from 'vitest'
 import { compilePart } from '../../../src/base/parts/compile.ts'
-import { CatchUpChecker } from '../../../src/sim/explore/catch-up.ts'
-import { generateSchedule } from '../../../src/sim/explore/generate.ts'
-import { loadPart } from '../../../src/sim/explore/load.ts'
-import { runSchedule } from '../../../src/sim/explore/run.ts'
-import { type Schedule, SLOW_KINDS } from '../../../src/sim/explore/schedule.ts'
+import { CatchUpChecker } from '../../../src/sim/explore/run/catch-up.ts'
+import { loadPart } from '../../../src/sim/explore/run/load.ts'
+import { runSchedule } from '../../../src/sim/explore/run/run.ts'
+import { generateSchedule } from '../../../src/sim/explore/schedules/generate.ts'
+import {
+  type Schedule,
+  SLOW_KINDS,
+} from '../../../src/sim/explore/schedules/schedule.ts'
 import { generatorOptionsFor } from '../../../src/sim/explore/search.ts'
 import type { Simulation } from '../../../src/sim/simulator/simulation.ts'
 import { defaultSchedule } from './helpers.ts'

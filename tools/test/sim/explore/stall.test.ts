@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { NOT_STARTED, watchForStall } from '../../../src/sim/explore/stall.ts'
+import { NOT_STARTED, watchForStall } from '../../../src/sim/explore/workers/stall.ts'
 
 /** @returns the stall, and the seconds of real time until it, with a limit of 10 s. */
 function stallWith(cores: number, seedAt = (_second: number) => 1, tickMs = 1e-3) {

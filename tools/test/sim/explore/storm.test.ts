@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
 import { compilePart } from '../../../src/base/parts/compile.ts'
-import { loadPart } from '../../../src/sim/explore/load.ts'
-import { runSchedule } from '../../../src/sim/explore/run.ts'
-import type { Schedule } from '../../../src/sim/explore/schedule.ts'
+import { loadPart } from '../../../src/sim/explore/run/load.ts'
+import { runSchedule } from '../../../src/sim/explore/run/run.ts'
+import type { Schedule } from '../../../src/sim/explore/schedules/schedule.ts'
 import { readVariation } from '../../course/exercise/variations.ts'
 import { quote } from '../../support/quote.ts'
 

@@ -4,9 +4,9 @@
 import { afterAll, expect, test } from 'vitest'
 import { compileWithBug, readGallery } from '../../../src/base/parts/gallery-bugs.ts'
 import { readPuzzleSeeds } from '../../../src/course/puzzle/puzzles.ts'
-import { Explorer } from '../../../src/sim/explore/explorer.ts'
-import { loadPart } from '../../../src/sim/explore/load.ts'
+import { loadPart } from '../../../src/sim/explore/run/load.ts'
 import { generatorOptionsFor } from '../../../src/sim/explore/search.ts'
+import { Explorer } from '../../../src/sim/explore/workers/explorer.ts'
 import { exhaustiveUnless } from '../../support/sizes.ts'
 
 /** The default of `npm run gallery -- run`. */

@@ -1,6 +1,6 @@
 import { compilePart } from '../../../src/base/parts/compile.ts'
 import { compileWithBug, findGalleryBug } from '../../../src/base/parts/gallery-bugs.ts'
-import { loadPart } from '../../../src/sim/explore/load.ts'
+import { loadPart } from '../../../src/sim/explore/run/load.ts'
 import {
   type Bounds,
   type ClusterState,

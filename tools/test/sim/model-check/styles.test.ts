@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { describe, expect, test, vi } from 'vitest'
 import { ROOT } from '../../../src/base/cli/root.ts'
 import { compilePart } from '../../../src/base/parts/compile.ts'
-import { loadPart } from '../../../src/sim/explore/load.ts'
+import { loadPart } from '../../../src/sim/explore/run/load.ts'
 import { isCopySafe } from '../../../src/sim/model-check/copy-safety.ts'
 import {
   INCONCLUSIVE_REASONS,

@@ -1,9 +1,9 @@
 /** Remembers each folder's last test, for when the cursor is in a source file. */
 
 import { join } from 'node:path'
-import { writeFileAtomic } from '../../../base/cli/atomic-write.ts'
-import { readOptionalJson } from '../../../base/cli/optional-file.ts'
-import { writableFolder } from '../../../base/cli/writable.ts'
+import { writeFileAtomic } from '../../../base/cli/files/atomic-write.ts'
+import { readOptionalJson } from '../../../base/cli/files/optional-file.ts'
+import { writableFolder } from '../../../base/cli/files/writable.ts'
 
 export interface LastTest {
   readonly test: string

@@ -1,5 +1,5 @@
 import { hasInOrder } from '../select.ts'
-import type { ListedTest } from '../test-list-cache.ts'
+import type { ListedTest } from '../vitest/test-list-cache.ts'
 import { callsIn, outline, type Statement } from './outline.ts'
 
 /** What `test.each` fills in, such as `%s` or `$size`. */

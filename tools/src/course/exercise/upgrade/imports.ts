@@ -1,13 +1,13 @@
 /** Points a learner's imports at what we have since moved or renamed. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { readText } from '../../../base/cli/read-text.ts'
+import { readText } from '../../../base/cli/files/read-text.ts'
 import { ROOT } from '../../../base/cli/root.ts'
 import type { Files } from '../../../base/parts/files.ts'
 import { resolveImport, specifierFor } from '../../../base/parts/imports.ts'
 import { RENAMED_IDENTIFIERS } from '../../../base/parts/renamed-identifiers.ts'
 import { withEdits } from '../../../base/source/text.ts'
-import { exportedNames, importsOf } from '../imports.ts'
+import { exportedNames, importsOf } from '../editing/imports.ts'
 
 /** Helpers that a learner's test may import under an old name. */
 const RENAMED_HELPERS = new Map(

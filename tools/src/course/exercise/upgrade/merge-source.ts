@@ -9,15 +9,15 @@ import {
   printBlock,
 } from '../../../base/source/declarations.ts'
 import { findSyntaxError } from '../../../base/source/definitions.ts'
-import { isWritten } from '../bodies.ts'
-import { withUsed } from '../carry.ts'
-import { importedNames, importsOf, withOwnImports } from '../imports.ts'
+import { withUsed } from '../carry/carry.ts'
+import { isWritten } from '../editing/bodies.ts'
+import { importedNames, importsOf, withOwnImports } from '../editing/imports.ts'
 import {
   findCollisions,
   rename,
   withPrivateNames,
   withPublicMembers,
-} from '../rename.ts'
+} from '../editing/rename.ts'
 import { withOwnComments } from './comments.ts'
 import { mergeLines, normalize } from './merge-lines.ts'
 import { OWN_SUFFIX } from './translate.ts'

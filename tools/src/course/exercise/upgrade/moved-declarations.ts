@@ -5,7 +5,7 @@ import {
   parseDeclarations,
   printWithout,
 } from '../../../base/source/declarations.ts'
-import { withOwnImports } from '../imports.ts'
+import { withOwnImports } from '../editing/imports.ts'
 import type { Original } from './archive.ts'
 import { normalize } from './merge-lines.ts'
 import type { Versions } from './merge-source.ts'

@@ -20,9 +20,9 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
-import { writeFilesAtomic } from '../../../base/cli/atomic-write.ts'
 import { removeIfPossible } from '../../../base/cli/cleanup.ts'
-import { renameWithRetries } from '../../../base/cli/files.ts'
+import { writeFilesAtomic } from '../../../base/cli/files/atomic-write.ts'
+import { renameWithRetries } from '../../../base/cli/files/operations.ts'
 import { JOURNAL } from '../../../base/parts/prepare.ts'
 import { copyWork } from '../backup.ts'
 

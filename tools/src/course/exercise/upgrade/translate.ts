@@ -10,7 +10,7 @@ import {
 } from '../../../base/parts/renamed-identifiers.ts'
 import { pendingWords, RENAMED_WORDS } from '../../../base/parts/renamed-words.ts'
 import { type Visit, walk } from '../../../base/source/syntax-tree.ts'
-import { withRenames } from '../rename.ts'
+import { withRenames } from '../editing/rename.ts'
 import type { Original } from './archive.ts'
 
 /** For a name of the learner's that we now use too. */

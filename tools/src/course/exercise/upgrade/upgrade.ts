@@ -2,7 +2,7 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { UsageError } from '../../../base/cli/exit.ts'
-import { readText } from '../../../base/cli/read-text.ts'
+import { readText } from '../../../base/cli/files/read-text.ts'
 import { type Files, listPartFiles } from '../../../base/parts/files.ts'
 import { isScript } from '../../../base/parts/imports.ts'
 import { readReleasedPart } from '../../../base/parts/released-part.ts'
