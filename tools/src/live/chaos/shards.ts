@@ -1,5 +1,4 @@
 /** Splits a chaos run into shards for several machines, and merges their results. */
-
 import { mergeShards, type ShardOptions, saveShard } from '../../base/cli/shard.ts'
 import { colorize, printLine, printVerbatim } from '../../base/cli/terminal/print.ts'
 import type { Outcome } from '../../base/testlog/event.ts'

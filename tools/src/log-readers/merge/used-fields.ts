@@ -1,5 +1,4 @@
 /** Drops the fields that we don't use from a server's lines, since they may be secrets. */
-
 import { type Fields, parseJsonText } from '../../base/events/ndjson.ts'
 import { FieldMapper } from '../formats/guessed/field-mapper.ts'
 import type { FormatOptions, LogFormat } from '../line/format.ts'

@@ -1,5 +1,4 @@
 /** Looks for a short counterexample when a bug also causes message storms. */
-
 import { runSchedule } from '../../../sim/explore/run/run.ts'
 import { generateSchedule } from '../../../sim/explore/schedules/generate.ts'
 import type { GeneratorOptions } from '../../../sim/explore/schedules/schedule.ts'

@@ -3,7 +3,6 @@
  * after it starts, and every few seconds while its state changes. Each replica hashes its
  * state at that entry and logs the hash, so all of them reach the verdict.
  */
-
 import type { MonitorOptions } from '../local-replica.ts'
 import type { CheckEntry, HashReport } from '../machine-store.ts'
 import { hashState, type StateHash } from '../values/hash.ts'
