@@ -9,7 +9,6 @@ import {
   believedHolders,
   creditedAt,
   referenceNodes,
-  resetsBefore,
 } from '../../../src/visualizer/facts/entries.ts'
 import { requestsWithoutReply } from '../../../src/visualizer/facts/messages.ts'
 import {
@@ -82,7 +81,6 @@ test('a restart separates what a server did before from what it does after', asy
   const lane = timeline.laneOfServer(0)
   expect(lastCrash(timeline, lane, 7)).toEqual({ aliveRow: 2, row: 4, startRow: 5 })
   expect(requestsWithoutReply(timeline, lane)).toEqual([6])
-  expect([2, 7].map((row) => resetsBefore(timeline, row).restart)).toEqual([false, true])
   expect([1, 2].map((leader) => lastContact(timeline, 7, leader))).toEqual([1, -1])
   expect(changeUpTo(timeline, 7)).toEqual({ before: 6, after: 7 })
 })

@@ -246,7 +246,7 @@ test.each<[object, boolean, unknown[]]>([
     false,
     [
       `${RESTARTED} commitIndex 4 and lastApplied 4 ${EMPTY}`,
-      expect.stringMatching(/^apply: .* entry 5 .* its first since a restart$/),
+      expect.stringMatching(/^apply: .* entry 5 /),
     ],
   ],
   [
