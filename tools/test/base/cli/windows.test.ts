@@ -103,7 +103,7 @@ test('exactly the scripts that the README lists need WSL', () => {
     .match(/^\| (Learners|Contributors) \|.*/gm)
     ?.join()
   for (const name of Object.keys(scripts)) {
-    const isListed = table?.includes(`\`${name.replace(/^bench:.*/, 'bench')}\``)
+    const isListed = table?.includes(`\`${name}\``)
     expect(scripts[name].includes('run.cjs --unix '), name).toBe(isListed)
   }
 })

@@ -1,8 +1,8 @@
 // @module-tag slow
-/** End-to-end tests of parts-diff, from the command line to the page in a browser. */
+/** End-to-end tests of `npm run diff`, from the command line to the page in a browser. */
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { fileURLToPath, pathToFileURL } from 'node:url'
+import { pathToFileURL } from 'node:url'
 import { execa } from 'execa'
 import type { Browser } from 'playwright-core'
 import { afterAll, beforeAll, expect, inject, test, vi } from 'vitest'
@@ -23,7 +23,7 @@ import { runHere } from '../../support/run-here.ts'
 import { sharedTempFolder } from '../../support/temp-folder.ts'
 import { boxesOf, expectAllChanges } from './read-page.ts'
 
-const CLI_PATH = fileURLToPath(new URL('../../../bin/parts-diff.js', import.meta.url))
+const COMMAND = [join(ROOT, 'scripts/run.cjs'), 'tools/src/course/diff/cli.ts']
 
 const folder = sharedTempFolder()
 let browser: Browser
@@ -47,7 +47,7 @@ async function partsDiff(out: string, ...args: string[]) {
 }
 
 pageTest('a page shows what part 2 changes', async () => {
-  const args = [CLI_PATH, 'part1', 'part2', '--out', 'page.html']
+  const args = [...COMMAND, 'part1', 'part2', '--out', 'page.html']
   const { stdout: output } = await execa(process.execPath, args, { cwd: folder })
   expect(output).toMatch(/changed {4}src\/raft\.ts {2}\+\d+ −\d+/)
   expect(output).toMatch(/the rest {3}\d+ files changed, \d+ new/)

@@ -1,5 +1,5 @@
 // @module-tag slow
-/** How parts-diff compares two parts and renders the result. */
+/** How `npm run diff` compares two parts and renders the result. */
 import { cpSync, mkdtempSync, symlinkSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { beforeAll, expect, test } from 'vitest'
