@@ -1,21 +1,12 @@
 /** Who belongs to the cluster. No single server's configuration can be trusted on that. */
+import { compareLogs, type LogEnd, quorumSize } from 'tools/events/raft'
 import type { AppliedEntry, ServerView } from 'tools/simulator/view'
 import { entryMembers } from 'tools/testlog/entry'
-
-interface LogEnd {
-  readonly lastIndex: number
-  readonly lastTerm: number
-}
 
 /** Where a server's log ends, and the latest configuration in it. */
 export interface ServerLog extends LogEnd {
   readonly id: number
   readonly members: readonly number[]
-}
-
-/** Positive if `a` is more up to date than `b` (§5.4.1). */
-function compareLogs(a: LogEnd, b: LogEnd): number {
-  return a.lastTerm - b.lastTerm || a.lastIndex - b.lastIndex
 }
 
 /** Follows the committed configuration. In parts 1 to 6, it never changes. */
@@ -71,7 +62,7 @@ export class Membership {
       .sort((a, b) => compareLogs(b, a))
       .find((server) => {
         const voters = membersOf(server).filter((each) => compareLogs(server, each) >= 0)
-        return voters.length * 2 > server.members.length
+        return voters.length >= quorumSize(server.members.length)
       })
     if (!winner) return null
     return { candidate: winner.id, members: membersOf(winner).map(({ id }) => id) }

@@ -1,4 +1,5 @@
 /** Why a membership change that the user requested has not committed yet. */
+import { quorumSize } from 'tools/events/raft'
 import type { Part } from 'tools/simulator/part'
 import type { ServerView } from 'tools/simulator/view'
 import type { Membership } from './membership.ts'
@@ -118,7 +119,7 @@ function findWaitReason(
     return { is: 'leader paused', leader }
   const isCutOff = leader !== null && !cluster.condition(leader).isConnected
   const available = members.filter((id) => id === leader || !(isCutOff || outageOf(id)))
-  if (available.length * 2 <= members.length)
+  if (available.length < quorumSize(members.length))
     return { is: 'no quorum', leader, members, available }
   if (leader === null) return { is: 'no leader' }
   if (members.includes(server) !== committed.includes(server)) {

@@ -1,3 +1,4 @@
+import { quorumSize } from 'tools/events/raft'
 import { h, setText } from 'tools/web/dom'
 import type { Run } from '../../sim/simulation/simulation.ts'
 import type { Outage, WaitingChange } from '../../sim/simulation/waiting-changes.ts'
@@ -35,7 +36,7 @@ function describeReason({ reason }: WaitingChange): string {
     case 'no quorum': {
       const { leader, members, available } = reason
       const count = `${available.length} of the members (${members.join(', ')})`
-      const quorum = `a quorum is ${Math.floor(members.length / 2) + 1}`
+      const quorum = `a quorum is ${quorumSize(members.length)}`
       if (leader !== null) return `leader ${leader} can count on ${count}, and ${quorum}`
       const verb = available.length === 1 ? 'is' : 'are'
       return `there is no leader; ${count} ${verb} available, and ${quorum}`

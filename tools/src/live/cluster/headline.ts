@@ -1,4 +1,5 @@
-import { type ClusterQuorum, hasQuorum, quorumSize } from '../processes/quorum.ts'
+import { quorumSize } from '../../base/events/raft.ts'
+import { type ClusterQuorum, hasQuorum } from '../processes/quorum.ts'
 
 /** Says whether the cluster can commit, and gives the count that decides it. */
 export function describeQuorum(quorum: ClusterQuorum): {
@@ -8,7 +9,7 @@ export function describeQuorum(quorum: ClusterQuorum): {
   const { leader, stalledLeaders, members, available } = quorum
   if (members.length === 0) return { verdict: 'Waiting for the servers.', count: '' }
   const count = (qualifier: string) =>
-    `${available.length} of ${members.length} available${qualifier}; a quorum is ${quorumSize(quorum)}.`
+    `${available.length} of ${members.length} available${qualifier}; a quorum is ${quorumSize(members.length)}.`
   if (leader) {
     const verdict = `Server ${leader.id} is the leader in term ${leader.term}.`
     return { verdict, count: count('') }

@@ -1,4 +1,5 @@
 /** Works out who can commit, from the servers' status reports and the links between them. */
+import { compareLogs, quorumSize } from '../../base/events/raft.ts'
 import type { ServerStatus } from './server-state.ts'
 
 /** Longer than any election timeout. */
@@ -39,23 +40,21 @@ export function findQuorum(observation: Observation): ClusterQuorum {
   }
 }
 
-export function quorumSize({ members }: Reach): number {
-  return Math.floor(members.length / 2) + 1
-}
-
 export function hasQuorum(reach: Reach): boolean {
-  return reach.available.length >= quorumSize(reach)
+  return reach.available.length >= quorumSize(reach.members.length)
 }
 
 /** The report with the most up-to-date log (§5.4.1) that holds a configuration. */
 export function latestReport(
   statuses: readonly ServerStatus[],
 ): ServerStatus | undefined {
+  const endOf = ({ log, lastLogTerm }: ServerStatus) => ({
+    lastIndex: log.last,
+    lastTerm: lastLogTerm ?? 0,
+  })
   return statuses
     .filter(({ members }) => members.length > 0)
-    .sort(
-      (a, b) => (b.lastLogTerm ?? 0) - (a.lastLogTerm ?? 0) || b.log.last - a.log.last,
-    )[0]
+    .sort((a, b) => compareLogs(endOf(b), endOf(a)))[0]
 }
 
 /** The highest term proves nothing: an isolated server can raise its own without limit. */

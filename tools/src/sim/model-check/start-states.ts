@@ -1,4 +1,5 @@
 /** The states that `--after` can start a search from. The numbers in them can vary. */
+import { quorumSize } from '../../base/events/raft.ts'
 import type { ClusterState } from './search.ts'
 import type { ServerState } from './server-model.ts'
 
@@ -31,7 +32,7 @@ export const START_STATES: Readonly<Record<string, StatePredicate>> = {
       const index = seen.before.lastIndex
       const holders = servers.filter((other) => hasEntry(other, index, olderTerm))
       return (
-        holders.length * 2 > servers.length &&
+        holders.length >= quorumSize(servers.length) &&
         servers.some((other) => hasEntry(other, index, newerTerm))
       )
     }),

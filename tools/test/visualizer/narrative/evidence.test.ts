@@ -321,7 +321,7 @@ test('a candidate that is ignored for the sake of a leader is logged', () => {
 test('an exception names its server, message and source line', async () => {
   const [text = ''] = await explain(await bugLog('commit-beyond-log'))
   const pattern =
-    /^Server \d threw in commitUpTo \(src\/raft.ts:(\d+)\) while handling server \d’s AppendEntries/
+    /^Server \d threw in commitUpTo \(src\/raft.ts:(\d+)\) while handling server \d’s AppendEntries[^.]*\.?$/
   const line = Number(pattern.exec(text)?.[1])
   const source = applyBug(findGalleryBug('commit-beyond-log')).split('\n')
   expect(source[line - 1], text).toContain('= this.entryAt(')

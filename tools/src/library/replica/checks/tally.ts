@@ -1,4 +1,5 @@
 /** Compares the hashes that servers have reported for one state check. */
+import { quorumSize } from '../../../base/events/raft.ts'
 import type { HashReport } from '../machine-store.ts'
 
 export interface Tally {
@@ -32,7 +33,7 @@ export function tally(
     .sort((a, b) => b.length - a.length)
   const isMember = (id: number) => memberIds.includes(id)
   const isMajority = (ids: readonly number[]) =>
-    2 * ids.filter(isMember).length > memberIds.length
+    ids.filter(isMember).length >= quorumSize(memberIds.length)
   const ownGroup = groups.find((group) => idsOf(group).includes(ownId))
   const ownSide = idsOf(ownGroup ?? [])
   const agreeing = ownSide.filter((id) => id !== ownId)

@@ -2,6 +2,7 @@
  * Leaves a server with uncommitted entries from two terms, which a later leader must
  * overwrite (§5.3). With PreVote and CheckQuorum, random faults almost never do that.
  */
+import { quorumSize } from '../../../base/events/raft.ts'
 import { randomSubset } from '../../simulator/faults/sampler.ts'
 import { pick, type Random } from '../../simulator/random.ts'
 import type { GeneratorOptions, Schedule, ScheduledFault } from './schedule.ts'
@@ -50,7 +51,7 @@ function divergenceFaults(random: Random, servers: number): ScheduledFault[] {
   const target = pick(random, ids)
   const others = ids.filter((id) => id !== target)
   // In a bare majority, only the server with the most up-to-date log can win.
-  const voters = randomSubset(random, others, Math.floor(servers / 2))
+  const voters = randomSubset(random, others, quorumSize(servers) - 1)
   const bystanders = others.filter((id) => !voters.includes(id))
   const isolated = ids.map((id) => [id])
   const crashes = voters.map((server): ScheduledFault => {

@@ -1,4 +1,5 @@
 /** Finds the run of timeouts that led to an election. */
+import { quorumSize } from '../../../base/events/raft.ts'
 import type { Election } from './explainer.ts'
 import { following, type Mark, type Marks } from './marks.ts'
 
@@ -128,7 +129,7 @@ function findMajorityLeft(
   lastTerm: number,
   serverCount: number,
 ): Mark | undefined {
-  const quorum = Math.max(2, Math.floor(serverCount / 2) + 1)
+  const quorum = Math.max(2, quorumSize(serverCount))
   const campaigns = new Set(attempts)
   const servers = new Set<number>()
   return marks.find((mark) => {
