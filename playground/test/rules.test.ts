@@ -1,5 +1,6 @@
 /** Checks against real runs that each event's explanation shows the code behind it. */
-import { RULE_NAMES, type RuleName, ruleNameForEvent } from 'tools/testlog/rules'
+import { RULE_NAMES, type RuleName } from 'tools/visualizer/narrative/paper-rules'
+import { ruleNameForEvent } from 'tools/visualizer/narrative/rule-for-event'
 import { expect, test } from 'vitest'
 import type { Recording } from '../src/sim/action.ts'
 import { excerptAtAnchor, excerptContaining, methodExcerpt } from '../src/sim/excerpt.ts'

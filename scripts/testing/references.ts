@@ -12,7 +12,6 @@ import { unbroken } from '../../tools/src/base/cli/terminal/wrap.ts'
 import { compilePart } from '../../tools/src/base/parts/compile.ts'
 import { listFilesRecursively } from '../../tools/src/base/parts/files.ts'
 import { listParts } from '../../tools/src/base/parts/find.ts'
-import { RULE_NAMES } from '../../tools/src/base/testlog/rules.ts'
 import { checkOutline } from '../../tools/src/course/diff/check-outline.ts'
 import { OUTLINES } from '../../tools/src/course/diff/outlines.ts'
 import { stalePatches } from '../../tools/src/repo/checks/patches.ts'
@@ -29,6 +28,7 @@ import {
 } from '../../tools/src/repo/mutants/equivalents.ts'
 import { loadPart } from '../../tools/src/sim/explore/run/load.ts'
 import * as copySafety from '../../tools/src/sim/model-check/copy-safety.ts'
+import { RULE_NAMES } from '../../tools/src/visualizer/narrative/paper-rules.ts'
 
 const PROPAGATE = unbroken('run npm run propagate')
 

@@ -1,5 +1,5 @@
 /** Maps the rules of Figure 2 to source lines. */
-import type { RuleName } from 'tools/testlog/rules'
+import type { RuleName } from 'tools/visualizer/narrative/paper-rules'
 import type { CodeAnchor } from './excerpt.ts'
 
 /** Null for events outside the servers' code. */

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest'
 import { testLogger } from '../../../src/base/testlog/logger.ts'
-import { ruleNameForEvent } from '../../../src/base/testlog/rules.ts'
 import { ChangeRecorder } from '../../../src/sim/simulator/change-recorder.ts'
 import { NodeLogs } from '../../../src/sim/simulator/node-logs.ts'
 import type { Entry, ServerView } from '../../../src/sim/simulator/view.ts'
@@ -17,6 +16,7 @@ import {
   lastCrash,
 } from '../../../src/visualizer/facts/servers.ts'
 import { committedCount, faultStarts } from '../../../src/visualizer/facts/totals.ts'
+import { ruleNameForEvent } from '../../../src/visualizer/narrative/rule-for-event.ts'
 import { applyFilters, NO_FILTERS } from '../../../src/visualizer/page/view/filter.ts'
 import { timelineOf } from '../logs.ts'
 
