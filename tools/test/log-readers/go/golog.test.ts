@@ -58,7 +58,7 @@ describe('a log from the Go original', () => {
     const [lane, end] = [timeline.laneOfServer(0), timeline.rows - 1]
     expect(timeline.roleAt(lane, findRow(timeline, 'becomes Dead'))).toBe(4)
     expect(timeline.snapshot(lane, end)).toMatchObject({ role: 1, term: 1 })
-    expect(timeline.lastIndexAt(lane, end)).toBe(0)
+    expect(timeline.logs.lastIndexAt(lane, end)).toBe(0)
   })
 
   test('RPCs are matched by sender, receiver and contents, and marked as inferred', async () => {
@@ -81,7 +81,7 @@ describe('a log from the Go original', () => {
     const lane = timeline.laneOfServer(0)
     const { log } = timeline.snapshot(lane, timeline.rows - 1)
     const entry = { index: 0, term: 1, kind: 'text', command: '{put a b   true 3}' }
-    expect(timeline.entries(log, 0, 9)).toEqual([{ node: log, ...entry }])
+    expect(timeline.logs.entries(log, 0, 9)).toEqual([{ node: log, ...entry }])
     const leader = timeline.snapshot(timeline.laneOfServer(1), timeline.rows - 1)
     expect(leader.state.commitIndex).toBe(0)
   })

@@ -100,7 +100,7 @@ test.each([
       { event: 'commit', server: 0, state: { commitIndex: 1 } },
     )
     const nodes = referenceNodes(timeline, 3, 1, 1, timeline.laneOfServer(2))
-    expect(timeline.entry(nodes.get(1) ?? 0).term).toBe(right)
+    expect(timeline.logs.entry(nodes.get(1) ?? 0).term).toBe(right)
   },
 )
 

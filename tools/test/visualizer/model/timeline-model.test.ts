@@ -1,7 +1,9 @@
 // @module-tag slow
+
 import { describe, expect, test } from 'vitest'
 import { escapeControlChars } from '../../../src/base/events/text.ts'
 import { slugify } from '../../../src/base/pages/file-names.ts'
+import { deposedAt } from '../../../src/visualizer/facts/deposed.ts'
 import { UNRECOGNIZED } from '../../../src/visualizer/format/page-format.ts'
 import { fieldQuery } from '../../../src/visualizer/model/field-search.ts'
 import { PackedStrings } from '../../../src/visualizer/model/string-table.ts'
@@ -103,7 +105,7 @@ describe('a deposed leader', () => {
   })
   const deposedPattern = (timeline: Timeline, lane: number) =>
     everyRow(timeline)
-      .map((row) => (timeline.deposedAt(lane, row) ? 1 : 0))
+      .map((row) => (deposedAt(timeline, lane, row) ? 1 : 0))
       .join('')
 
   test('is marked from the election in a higher term until it steps down', async () => {
@@ -118,7 +120,7 @@ describe('a deposed leader', () => {
     )
     expect(deposedPattern(timeline, 1)).toBe('0001100')
     expect(deposedPattern(timeline, 2)).toBe('0000001')
-    expect(timeline.deposedAt(1, 4)).toMatchObject({ by: 2, term: 2, fromRow: 3 })
+    expect(deposedAt(timeline, 1, 4)).toMatchObject({ by: 2, term: 2, fromRow: 3 })
   })
 
   test('is marked immediately if a higher term already had a leader', async () => {
@@ -161,10 +163,12 @@ describe('state', () => {
       append(1, entry(1, 1), entry(2, 2)),
     )
     const terms = (row: number, lane = 1) =>
-      timeline.entries(timeline.logAt(lane, row), 1, 9).map(({ term }) => term)
+      timeline.logs
+        .entries(timeline.logs.headAt(lane, row), 1, 9)
+        .map(({ term }) => term)
     expect([0, 1, 2, 3].map((row) => terms(row))).toEqual([[], [1, 1, 1], [1], [1, 2]])
     // By Log Matching, the same last entry implies the same log.
-    expect(timeline.logAt(2, 4)).toBe(timeline.logAt(1, 4))
+    expect(timeline.logs.headAt(2, 4)).toBe(timeline.logs.headAt(1, 4))
   })
 
   test('a crash clears volatile state, and a restart restores the log', async () => {
@@ -181,7 +185,7 @@ describe('state', () => {
       append(0, entry(1, 1)),
     )
     expect(timeline.snapshot(1, 2)).toEqual({ role: 4, term: 1, state: {}, log: 0 })
-    expect(timeline.entry(timeline.snapshot(1, 4).log).index).toBe(1)
+    expect(timeline.logs.entry(timeline.snapshot(1, 4).log).index).toBe(1)
     expect(timeline.faultsAt(1, 2)).toMatchObject([
       { kind: 'crash', fromRow: 2, toRow: 3 },
     ])
@@ -197,7 +201,7 @@ describe('state', () => {
       { event: 'timer', server: 0, role: 'Follower', term: 1, state },
     )
     expect(timeline.changes[1]).toEqual([1, 2, 4])
-    expect(timeline.logAt(1, 4)).toBe(timeline.logAt(1, 1))
+    expect(timeline.logs.headAt(1, 4)).toBe(timeline.logs.headAt(1, 1))
   })
 
   test('each link stays slow until its own fault is cleared', async () => {
@@ -233,7 +237,7 @@ describe('state', () => {
         const isCommit =
           timeline.lane[row] === lane && timeline.eventName(row) === 'commit'
         if (!isCommit || state.lastLogIndex === undefined) continue
-        expect(timeline.entry(log).index).toBe(state.lastLogIndex)
+        expect(timeline.logs.entry(log).index).toBe(state.lastLogIndex)
         compared += 1
       }
     }

@@ -180,7 +180,7 @@ test('a server that traces no change is drawn like one that traces them all', as
     )
     const drawn = sends.map((row) => {
       const { log: head, state } = timeline.snapshot(timeline.lane[row] ?? 0, row)
-      return `${timeline.entries(head, 1, 9).map(({ command }) => command)} ${state.commitIndex ?? 0}`
+      return `${timeline.logs.entries(head, 1, 9).map(({ command }) => command)} ${state.commitIndex ?? 0}`
     })
     return { drawn, isUntraced: log.includes('"untraced"') }
   }

@@ -183,9 +183,9 @@ test('a crashed server’s log has what it had synced, and no more', async () =>
     }),
   )
   const [{ lane = 0, fromRow = 0 } = {}] = timeline.header.faults
-  expect([fromRow - 1, fromRow].map((row) => timeline.lastIndexAt(lane, row))).toEqual([
-    2, 1,
-  ])
+  expect(
+    [fromRow - 1, fromRow].map((row) => timeline.logs.lastIndexAt(lane, row)),
+  ).toEqual([2, 1])
 })
 
 test.each(['add server 3', 'members of the band', 'no-op'])(

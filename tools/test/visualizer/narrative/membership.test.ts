@@ -83,7 +83,7 @@ test('a configuration entry is described by the change it makes', async () => {
     '+1 [add server 2]',
     '+1 [remove server 0]',
   ])
-  const last = timeline.entry(timeline.logAt(timeline.laneOfServer(0), 9))
+  const last = timeline.logs.entry(timeline.logs.headAt(timeline.laneOfServer(0), 9))
   expect(last.command).toBe('remove server 0')
 })
 

@@ -1,6 +1,8 @@
 /** Runs whose columns are machines, which may run any server of any cluster. */
+
 import { expect, test } from 'vitest'
 import { formatJson } from '../../../src/visualizer/command/report.ts'
+import { deposedIn } from '../../../src/visualizer/facts/deposed.ts'
 import { electionAt } from '../../../src/visualizer/facts/elections.ts'
 import { keyMoments } from '../../../src/visualizer/narrative/key-moments.ts'
 import { logOf, timelineOf, write } from '../logs.ts'
@@ -61,7 +63,7 @@ test('a second cluster may reuse a term, and deposes nobody', async () => {
     violations: [],
   })
   const timeline = await timelineOf(START, ...lines)
-  expect(timeline.deposedIn(timeline.laneOfServer(0))).toEqual([])
+  expect(deposedIn(timeline, timeline.laneOfServer(0))).toEqual([])
   expect(keyMoments(timeline)[1]?.text).toBe(
     'Machine 1 became leader of term 1 in cluster b',
   )

@@ -38,7 +38,7 @@ test('an entry that appears in no log is labeled as being in a snapshot', async 
     entries: entries(4, 4),
   })
   const { log } = timeline.snapshot(timeline.laneOfServer(1), 2)
-  const [before, last] = timeline.entries(log, 3, 4)
+  const [before, last] = timeline.logs.entries(log, 3, 4)
   expect(before).toMatchObject({ index: 3, term: 1, command: 'in a snapshot' })
   expect(last).toMatchObject({ index: 4, command: '4' })
 })
