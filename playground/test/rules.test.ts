@@ -10,10 +10,8 @@ import { Playback } from '../src/sim/playback.ts'
 import { anchorForRule } from '../src/sim/rules.ts'
 import { SCENES } from '../src/sim/scenes/scenes.ts'
 import { isClientRpc } from '../src/sim/significance.ts'
-import type {
-  PlayEvent,
-  PlaygroundSimulation,
-} from '../src/sim/simulation/simulation.ts'
+import type { PlayEvent } from '../src/sim/simulation/event-recorder.ts'
+import type { PlaygroundSimulation } from '../src/sim/simulation/simulation.ts'
 import { recordingOf } from './cluster.ts'
 import { testEachPart } from './each-part.ts'
 import { PARTS } from './parts.ts'

@@ -1,7 +1,9 @@
 /** Messages between the page and the worker that runs the user's code. */
 import type { ModelCheckReport, ModelCheckTask } from 'tools/model-check/task'
 import type { Action, ClusterSetup } from '../sim/action.ts'
-import type { ClientRequest, PlayEvent, Run } from '../sim/simulation/simulation.ts'
+import type { ClientRequest } from '../sim/simulation/client.ts'
+import type { PlayEvent } from '../sim/simulation/event-recorder.ts'
+import type { Run } from '../sim/simulation/simulation.ts'
 
 /** A part's source files, keyed by repository path. */
 export type SourceFiles = Readonly<Record<string, string>>

@@ -4,7 +4,9 @@ import { InvariantViolation } from 'tools/simulator/invariants/invariant'
 import { type Action, type ClusterSetup, MAX_TIME_MS } from '../sim/action.ts'
 import type { Part } from '../sim/part.ts'
 import { WorkerLoadError } from '../sim/remote-part.ts'
-import type { ClientRequest, PlayEvent, Run } from '../sim/simulation/simulation.ts'
+import type { ClientRequest } from '../sim/simulation/client.ts'
+import type { PlayEvent } from '../sim/simulation/event-recorder.ts'
+import type { Run } from '../sim/simulation/simulation.ts'
 import type {
   LoadProblem,
   ServerState,

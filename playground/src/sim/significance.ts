@@ -1,6 +1,6 @@
 /** Ranks events by significance. */
 import { FIRST_CLIENT_ID, isHeartbeat, rpcFamily } from 'tools/testlog/rpc'
-import type { PlayEvent } from './simulation/simulation.ts'
+import type { PlayEvent } from './simulation/event-recorder.ts'
 
 /** Whether an RPC is a client's request or the reply to one. */
 export function isClientRpc({ from, to }: { from: number; to: number }): boolean {

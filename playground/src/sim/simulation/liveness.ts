@@ -4,7 +4,10 @@
  * time to become true.
  */
 import { InvariantViolation } from 'tools/simulator/invariants/invariant'
+import { RELIABLE } from 'tools/simulator/network'
+import type { Simulation } from 'tools/simulator/simulation'
 import type { ServerView } from 'tools/simulator/view'
+import type { Membership, ServerLog } from './membership.ts'
 import { LATENCY_MS, TIMING } from './timing.ts'
 
 /** How long the cluster runs undisturbed before the check: a dozen election timeouts. */
@@ -24,6 +27,65 @@ export interface Candidacy {
   readonly time: number
 }
 
+interface Cluster {
+  readonly simulation: Simulation
+  readonly membership: Membership
+  /** Grows as the run goes on. */
+  readonly candidacies: readonly Candidacy[]
+  /** The logs of the servers that are running and connected. */
+  readonly healthyLogs: () => readonly ServerLog[]
+}
+
+/** After a quiet period, the cluster must make progress if a quorum is healthy. */
+export class LivenessCheck {
+  private readonly cluster: Cluster
+  /** Lets a scheduled check detect that another action has happened since. */
+  private restartCount = 0
+
+  constructor(cluster: Cluster) {
+    this.cluster = cluster
+  }
+
+  /** Starts a new quiet period. Call this at the start and after every action. */
+  restart(): void {
+    this.restartCount += 1
+    this.schedule(this.cluster.simulation.clock.now(), QUIET_PERIOD_MS)
+  }
+
+  private schedule(quietSince: number, delayMs: number): void {
+    const { restartCount } = this
+    this.cluster.simulation.clock.setTimeout(() => {
+      if (this.restartCount === restartCount) this.check(quietSince)
+    }, delayMs)
+  }
+
+  private check(quietSince: number): void {
+    const { simulation, membership, healthyLogs } = this.cluster
+    const { network, clock } = simulation
+    if (network.faults !== RELIABLE) return
+    const quorum = membership.findQuorum(healthyLogs())
+    if (!quorum) return
+    const { candidate, members: ids } = quorum
+    const needed = [candidate, ...ids]
+    const fullyConnected = needed.every((id) =>
+      needed.every((to) => to === id || network.hasLink(id, to)),
+    )
+    if (!fullyConnected) return
+    const candidacies = this.cluster.candidacies.filter(({ server }) =>
+      ids.includes(server),
+    )
+    const servers = ids.map((id) => {
+      const lastCandidacyAt = candidacies.findLast(({ server }) => server === id)?.time
+      return { id, view: simulation.view(id), lastCandidacyAt }
+    })
+    // A change that had to wait disturbs the cluster long after the user requested it.
+    const disturbedAt = Math.max(quietSince, membership.changedAt)
+    const graceMs = gracePeriodMs(clock.now(), disturbedAt, candidacies)
+    if (graceMs > 0) this.schedule(quietSince, graceMs)
+    else assertLiveness(clock.now(), servers)
+  }
+}
+
 /**
  * Random timeouts make split votes unlikely, not impossible (§5.2). Each collision
  * between candidates therefore gives the cluster time for one more election.
@@ -32,7 +94,7 @@ export interface Candidacy {
  * @param candidacies oldest first.
  * @returns how long to postpone `assertLiveness`; 0 to check now.
  */
-export function gracePeriodMs(
+function gracePeriodMs(
   now: number,
   quietSince: number,
   candidacies: readonly Candidacy[],
@@ -62,7 +124,7 @@ function countCollisions(times: readonly number[]): number {
 }
 
 /** A server that is running and connected. */
-export interface HealthyServer {
+interface HealthyServer {
   readonly id: number
   readonly view: ServerView
   /** When it last became a candidate. */
@@ -70,7 +132,7 @@ export interface HealthyServer {
 }
 
 /** @throws InvariantViolation if these servers, a majority, fail to make progress. */
-export function assertLiveness(now: number, servers: readonly HealthyServer[]): void {
+function assertLiveness(now: number, servers: readonly HealthyServer[]): void {
   const problem =
     checkLeader(servers) ??
     checkStability(now, servers) ??

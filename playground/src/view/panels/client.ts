@@ -1,7 +1,8 @@
 import { describeOperation } from 'tools/testlog/command'
 import { button, h, listen, setText } from 'tools/web/dom'
 import { MAX_COMMAND_LENGTH, type UntimedAction } from '../../sim/action.ts'
-import type { ClientRequest, Run } from '../../sim/simulation/simulation.ts'
+import type { ClientRequest } from '../../sim/simulation/client.ts'
+import type { Run } from '../../sim/simulation/simulation.ts'
 
 const MAX_REQUESTS_SHOWN = 8
 

@@ -1,7 +1,8 @@
 import { isKnownEvent } from 'tools/testlog/event'
 import { button, h, listen, setText } from 'tools/web/dom'
 import { isRoutine } from '../../sim/significance.ts'
-import type { PlayEvent, Run } from '../../sim/simulation/simulation.ts'
+import type { PlayEvent } from '../../sim/simulation/event-recorder.ts'
+import type { Run } from '../../sim/simulation/simulation.ts'
 import { describeEvent, formatTime } from '../format.ts'
 
 const MAX_EVENTS_SHOWN = 30

@@ -2,7 +2,8 @@ import { h } from 'tools/web/dom'
 import type { Excerpt } from '../../sim/excerpt.ts'
 import { explain } from '../../sim/explain.ts'
 import { isRoutine, mostSignificantEvent } from '../../sim/significance.ts'
-import type { PlayEvent, Run } from '../../sim/simulation/simulation.ts'
+import type { PlayEvent } from '../../sim/simulation/event-recorder.ts'
+import type { Run } from '../../sim/simulation/simulation.ts'
 import { describeEvent, formatTime } from '../format.ts'
 
 /**

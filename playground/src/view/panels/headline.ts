@@ -1,5 +1,6 @@
 import { button, h, setText } from 'tools/web/dom'
-import type { PlayEvent, Run } from '../../sim/simulation/simulation.ts'
+import type { PlayEvent } from '../../sim/simulation/event-recorder.ts'
+import type { Run } from '../../sim/simulation/simulation.ts'
 import { describeEvent } from '../format.ts'
 
 /** The latest event that someone watching from the back of the room should know of. */

@@ -1,6 +1,6 @@
 import { h, setText } from 'tools/web/dom'
 import type { Playback } from '../../sim/playback.ts'
-import type { PlayEvent } from '../../sim/simulation/simulation.ts'
+import type { PlayEvent } from '../../sim/simulation/event-recorder.ts'
 import { LogTable } from '../cluster/logs.ts'
 import { Stage } from '../cluster/stage.ts'
 import {
