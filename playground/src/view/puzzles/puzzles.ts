@@ -1,30 +1,21 @@
 /** The puzzle page: given buggy code and a failing run, find the line with the bug. */
 
-import { checkGuess, countGuess } from 'tools/puzzle/judge'
 import { pluralize } from 'tools/testlog/plural'
 import { capitalize } from 'tools/testlog/text'
 import { button, h, listen } from 'tools/web/dom'
 import { tryStorage } from 'tools/web/storage'
 import { writeUrl } from 'tools/web/url-writer'
-import { loadSources } from '../../own/sources.ts'
-import { fromHash } from '../../sim/link.ts'
-import { fetchPart, type Part } from '../../sim/part.ts'
 import { Playback } from '../../sim/playback.ts'
-import {
-  type Attempt,
-  mergeProgress,
-  NEW_ATTEMPT,
-  nextPuzzleNumber,
-  readProgress,
-  saveProgress,
-} from '../../sim/progress.ts'
-import { type LoadedPuzzle, PUZZLES, type PuzzleEntry } from '../../sim/puzzles.ts'
+import type { Attempt } from '../../sim/progress.ts'
+import { PUZZLES } from '../../sim/puzzles.ts'
 import { renderDiff } from '../code/variant-card.ts'
 import type { PlaybackUpdate } from '../controls/controls.ts'
 import { releaseClickedButton, shortcutForEvent } from '../controls/keys.ts'
 import { describeLoadError } from '../format.ts'
 import { TaskQueue } from '../queue.ts'
 import { CodeList } from './code-list.ts'
+import { PuzzleGame } from './game.ts'
+import { loadFailingRun, loadPuzzle } from './load.ts'
 import { RunViewer } from './run-viewer.ts'
 
 export interface PuzzlesOptions {
@@ -62,11 +53,10 @@ export class Puzzles {
     class: 'variant-card',
     'aria-label': 'Solution',
   })
-  private readonly storage = tryStorage('localStorage')
-  private progress = readProgress(this.storage)
-  private texts: Readonly<Record<string, string>> = {}
-  private puzzle: PuzzleEntry | null = null
-  private loaded: LoadedPuzzle | null = null
+  private readonly game = new PuzzleGame(
+    PUZZLES.map(({ number }) => number),
+    tryStorage('localStorage'),
+  )
   private selectedLine: number | null = null
   private isConfirmingGiveUp = false
   private readonly listeners = new AbortController()
@@ -101,7 +91,7 @@ export class Puzzles {
   }
 
   private layOut(): void {
-    const nextButton = button('Next puzzle', () => this.openNext())
+    const nextButton = button('Next puzzle', () => this.openPuzzle(this.game.nextNumber))
     const setup = h(
       'div',
       { class: 'setup' },
@@ -149,132 +139,84 @@ export class Puzzles {
     const linkedPuzzle = PUZZLES.find((puzzle) => `${puzzle.number}` === number)
     this.errorBanner.hidden = number === undefined || linkedPuzzle !== undefined
     this.errorBanner.textContent = `This page has no puzzle ${number}. Use npm run puzzle for the full set.`
+    const { puzzle } = this.game
     if (linkedPuzzle) {
-      if (linkedPuzzle !== this.puzzle) this.openPuzzle(linkedPuzzle.number)
-      return
-    }
-    if (this.puzzle) return
-    const { current, attempts } = this.progress
-    const isInProgress = attempts[String(current)]?.state === 'open'
-    const currentPuzzle = PUZZLES.find((puzzle) => puzzle.number === current)
-    if (isInProgress && currentPuzzle) this.openPuzzle(currentPuzzle.number)
-    else this.openNext()
+      if (linkedPuzzle.number !== puzzle?.number) this.openPuzzle(linkedPuzzle.number)
+    } else if (!puzzle) this.openPuzzle(this.game.numberToResume)
   }
 
-  private openNext(): void {
-    const numbers = PUZZLES.map(({ number }) => number)
-    const next =
-      nextPuzzleNumber(numbers, this.progress) ?? this.puzzle?.number ?? numbers[0]
-    if (next !== undefined) this.openPuzzle(next)
-  }
-
-  private openPuzzle(number: number): void {
-    const puzzle = PUZZLES.find((puzzle) => puzzle.number === number)
-    if (!puzzle) return
-    if (this.puzzle) this.errorBanner.hidden = true
+  private openPuzzle(number: number | undefined): void {
+    const { game } = this
+    const entry = PUZZLES.find((puzzle) => puzzle.number === number)
+    if (!entry) return
+    if (game.puzzle) this.errorBanner.hidden = true
     const opened = this.queue.add(async () => {
-      const { part: adapter, puzzle: loaded } = await puzzle.load()
-      const path = `part${puzzle.part}/${loaded.file}`
-      const texts = await loadSources(puzzle.part)
-      const original = await fetchPart(puzzle.part)
-      Object.assign(this, { puzzle, loaded, texts: { ...texts, [path]: loaded.text } })
-      const part: Part = {
-        ...original,
-        adapter,
-        sources: original.sources.map(({ file }) => ({
-          file,
-          text: this.texts[file] ?? '',
-        })),
-        variantLabel: 'in this puzzle',
-      }
-      const target = fromHash(loaded.run)
-      if (!target || !('recording' in target)) throw new Error(`no run: ${loaded.run}`)
-      await this.playback.loadAlone(target.recording, part)
-      await this.playback.runToViolation()
-      this.saveAttempt(this.attempt)
-      this.setStatus('', this.isOver ? `${capitalize(this.attempt.state)}.` : '')
-      this.renderProgress()
-      this.showFiles()
+      game.puzzle = await loadPuzzle(entry)
+      await loadFailingRun(this.playback, game.puzzle)
+      game.save()
+      this.showState(game.attempt.state)
       this.viewer.open()
       this.command.textContent = `npm run puzzle -- --puzzle ${number}`
       writeUrl(`#puzzle=${number}`)
     })
     opened.catch((error) => {
-      this.puzzleSelect.value = String(this.puzzle?.number)
+      this.puzzleSelect.value = String(this.game.puzzle?.number)
       this.errorBanner.textContent = describeLoadError(error)
       this.errorBanner.hidden = false
     })
   }
 
-  private get attempt(): Attempt {
-    return this.progress.attempts[String(this.puzzle?.number)] ?? NEW_ATTEMPT
-  }
-
-  private saveAttempt(attempt: Attempt): void {
-    const { number = 0 } = this.puzzle ?? {}
-    const attempts = { ...this.progress.attempts, [number]: attempt }
-    this.progress = saveProgress(this.storage, { current: number, attempts })
-  }
-
-  /** Catches up with another tab. */
   private showSavedProgress(): void {
-    const wasOver = this.isOver
-    this.progress = mergeProgress(this.storage, this.progress)
-    if (this.isOver && !wasOver) this.finishPuzzle(this.attempt.state)
+    if (this.game.catchUp()) this.showState(this.game.attempt.state)
     else this.renderProgress()
   }
 
   private showFiles(): void {
-    const files = Object.keys(this.texts).filter((file) => file.includes('/src/'))
+    const { puzzle, isOver } = this.game
+    const files = Object.keys(puzzle?.texts ?? {}).filter((file) =>
+      file.includes('/src/'),
+    )
     const raftFiles = files.filter((file) => file.endsWith('/raft.ts'))
     const others = files.filter((file) => !raftFiles.includes(file)).toSorted()
     this.fileSelect.replaceChildren(
       ...[...raftFiles, ...others].map((file) => h('option', { value: file }, file)),
     )
-    if (this.isOver) this.fileSelect.value = this.solutionPath
+    if (puzzle && isOver) this.fileSelect.value = puzzle.path
     this.showFile()
   }
 
   private showFile(): void {
+    const { puzzle, isOver } = this.game
+    const path = this.fileSelect.value
     this.cancelGiveUp()
     this.selectedLine = null
-    this.codeList.show(this.fileSelect.value, this.texts[this.fileSelect.value] ?? '')
+    this.codeList.show(path, puzzle?.texts[path] ?? '')
     this.guessButton.disabled = true
     this.guessButton.textContent = 'Is it this line?'
-    if (this.isOver && this.fileSelect.value === this.solutionPath)
-      this.codeList.mark(this.loaded?.lines ?? [])
-  }
-
-  private get isOver(): boolean {
-    return this.attempt.state !== 'open'
-  }
-
-  private get solutionPath(): string {
-    return `part${this.puzzle?.part}/${this.loaded?.file}`
+    if (isOver && path === puzzle?.path) this.codeList.mark(puzzle.lines)
   }
 
   private selectLine(line: number): void {
     this.cancelGiveUp()
     this.selectedLine = line
-    this.guessButton.disabled = this.isOver
+    this.guessButton.disabled = this.game.isOver
     this.guessButton.textContent = `Is it line ${line}?`
   }
 
   private submitGuess(): void {
-    const { loaded, selectedLine: line } = this
-    if (!loaded || line === null) return
+    const line = this.selectedLine
+    if (line === null) return
     const file = this.fileSelect.value.slice(this.fileSelect.value.indexOf('/') + 1)
-    const verdict = checkGuess(loaded, file, line)
-    const { attempt } = this
-    const { tries, guesses } = countGuess(attempt, `${file}:${line}`)
-    this.saveAttempt({ ...attempt, tries, guesses })
+    const result = this.game.guess(file, line)
+    if (!result) return
+    const { verdict, tries, hints } = result
     const guess = `${file}, line ${line}`
     const messages = {
-      right: `${guess}, with ${pluralize(tries, 'try', 'tries')} and ${pluralize(attempt.hints, 'hint', 'hints')}.`,
+      right: `${guess}, with ${pluralize(tries, 'try', 'tries')} and ${pluralize(hints, 'hint', 'hints')}.`,
       close: `not ${guess}, but it is in that function.`,
       wrong: `the bug is not near ${guess}.`,
     }
-    if (verdict === 'right') this.finishPuzzle('solved')
+    if (verdict === 'right') this.showState('solved')
     // The arrow keys can pick the next guess.
     else this.codeList.element.focus({ preventScroll: true })
     this.setStatus(verdict, `${VERDICT_LABELS[verdict]}: ${messages[verdict]}`)
@@ -282,15 +224,15 @@ export class Puzzles {
 
   private revealHint(): void {
     this.cancelGiveUp()
-    const { attempt } = this
-    this.saveAttempt({ ...attempt, hints: attempt.hints + 1 })
+    this.game.takeHint()
     this.renderProgress()
   }
 
   /** The answer can't be unseen, so this takes a second press. */
   private giveUp(): void {
     if (this.isConfirmingGiveUp) {
-      this.finishPuzzle('given up')
+      this.game.giveUp()
+      this.showState('given up')
       return
     }
     this.setStatus(
@@ -310,25 +252,25 @@ export class Puzzles {
     this.status.textContent = text
   }
 
-  private finishPuzzle(state: Attempt['state']): void {
-    this.saveAttempt({ ...this.attempt, state })
-    this.setStatus('', `${capitalize(state)}.`)
+  /** Redraws the code pane for a puzzle that has just opened or ended. */
+  private showState(state: Attempt['state']): void {
+    this.setStatus('', state === 'open' ? '' : `${capitalize(state)}.`)
     this.renderProgress()
     this.showFiles()
   }
 
   private renderProgress(): void {
-    const { loaded, attempt } = this
-    if (!loaded) return
-    const hintsLeft = loaded.hints.length - attempt.hints
+    const { puzzle, attempt, isOver } = this.game
+    if (!puzzle) return
+    const hintsLeft = puzzle.hints.length - attempt.hints
     this.hintButton.textContent =
       hintsLeft > 0 ? `Hint (${hintsLeft} left)` : 'No more hints'
-    this.hintButton.disabled = hintsLeft <= 0 || this.isOver
-    this.giveUpButton.disabled = this.isOver
-    const shownHints = loaded.hints.slice(0, attempt.hints)
+    this.hintButton.disabled = hintsLeft <= 0 || isOver
+    this.giveUpButton.disabled = isOver
+    const shownHints = puzzle.hints.slice(0, attempt.hints)
     this.hints.replaceChildren(...shownHints.map((hint) => hintItem(hint)))
     this.showExplanation()
-    const states = PUZZLES.map(({ number }) => this.progress.attempts[number]?.state)
+    const states = PUZZLES.map(({ number }) => this.game.stateOf(number))
     const solved = states.filter((state) => state === 'solved').length
     this.solvedCount.textContent = `${solved} of ${PUZZLES.length} solved`
     this.renderPuzzleSelect()
@@ -337,33 +279,27 @@ export class Puzzles {
   private renderPuzzleSelect(): void {
     // A puzzle's number is a stable ID, which says nothing about the order.
     const options = PUZZLES.map(({ number, part, difficulty }, i) => {
-      const state = this.progress.attempts[number]?.state
+      const state = this.game.stateOf(number)
       const stateSuffix = state === undefined ? '' : ` (${state})`
       const text = `${i + 1} of ${PUZZLES.length}: part ${part}, ${difficulty}${stateSuffix}`
       return h('option', { value: number }, text)
     })
     this.puzzleSelect.replaceChildren(...options)
-    this.puzzleSelect.value = String(this.puzzle?.number)
+    this.puzzleSelect.value = String(this.game.puzzle?.number)
   }
 
   private showExplanation(): void {
-    this.explanation.hidden = !this.isOver
-    if (!this.isOver || !this.loaded) {
+    const { puzzle, isOver } = this.game
+    this.explanation.hidden = !isOver
+    if (!isOver || !puzzle) {
       this.explanation.replaceChildren()
       return
     }
-    const {
-      title,
-      story: description,
-      breaks,
-      seen,
-      sources,
-      diff,
-    } = this.loaded.explanation
+    const { title, story, breaks, seen, sources, diff } = puzzle.explanation
     const links = sources.map((href) => h('li', {}, h('a', { href }, href)))
     this.explanation.replaceChildren(
       h('h3', {}, title),
-      h('p', {}, description),
+      h('p', {}, story),
       h('p', { class: 'note' }, `Violates ${breaks}.`),
       h('h4', {}, 'The fix'),
       renderDiff(reverseDiff(diff), 'The fix'),
