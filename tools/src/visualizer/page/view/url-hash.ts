@@ -3,7 +3,7 @@ import type { RowSpacing } from './layout.ts'
 import type { ViewMode } from './view-mode.ts'
 
 /** The view state stored in the URL hash, so that a shared link shows the same thing. */
-export interface ViewState {
+interface SavedView {
   /** Rows are zero-based. */
   readonly selected: number | null
   /** The first visible row. */
@@ -16,7 +16,7 @@ export interface ViewState {
 }
 
 /** Serializes a view. Defaults are omitted, except for the heartbeat setting. */
-export function writeHash(view: ViewState): string {
+export function writeHash(view: SavedView): string {
   const { selected, top, pinned, spacing, look, filters } = view
   const fields = new URLSearchParams()
   if (selected !== null) fields.set('e', String(selected + 1))
@@ -36,7 +36,7 @@ export function writeHash(view: ViewState): string {
 }
 
 /** Parses a hash for a run with this many rows, ignoring anything invalid. */
-export function readHash(hash: string, rowCount: number, defaults: Filters): ViewState {
+export function readHash(hash: string, rowCount: number, defaults: Filters): SavedView {
   const fields = new URLSearchParams(hash.replace(/^#/, ''))
   const parseRow = (text: string | null) => {
     const number = Number(text)
