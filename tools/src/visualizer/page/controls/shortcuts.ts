@@ -1,5 +1,5 @@
 /** The timeline's keyboard shortcuts, in the order that the `?` dialog lists them. */
-import type { MarkKind } from '../../model/timeline.ts'
+import type { MarkKind } from '../../model/indexes.ts'
 import {
   type Destination,
   nextEffect,

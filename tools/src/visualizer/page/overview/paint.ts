@@ -1,5 +1,7 @@
 /** Paints the overview's strip: terms on top, then a lane per server, then marks. */
+
 import { ROLES } from '../../../base/events/run.ts'
+import { deposedIn } from '../../facts/deposed.ts'
 import { NONE, type Timeline } from '../../model/timeline.ts'
 import { keyMoments } from '../../narrative/key-moments.ts'
 import { roleName } from '../../narrative/labels.ts'
@@ -159,7 +161,7 @@ function drawDeposed(painter: Painter): void {
   context.fillStyle = color('--surface')
   for (const [i, lane] of serverLanes.entries()) {
     const y = LANES_TOP + i * laneHeight
-    for (const { fromRow, toRow } of timeline.deposedIn(lane)) {
+    for (const { fromRow, toRow } of deposedIn(timeline, lane)) {
       const x1 = endX(toRow)
       for (let x = startX(fromRow); x < x1; x += HATCH_SPACING) {
         context.fillRect(x, y, Math.min(HATCH_SPACING / 2, x1 - x), laneHeight - 1)

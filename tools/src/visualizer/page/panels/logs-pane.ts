@@ -28,7 +28,7 @@ export class LogsPane {
 
   render(): void {
     const { timeline, selected } = this.view
-    this.element.hidden = !timeline.hasLogs || selected < 0
+    this.element.hidden = !timeline.logs.hasEntries || selected < 0
     if (this.element.hidden) return
     // At the first row every log is empty, so show how they end up.
     const isOverview = selected === 0 && !this.isLive

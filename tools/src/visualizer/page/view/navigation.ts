@@ -1,6 +1,8 @@
 /** Where to go from the selected event: the next match or mark, its cause or effect. */
+
 import { findCause, nextInChain } from '../../facts/turns.ts'
-import { floorIndex, type MarkKind, NONE } from '../../model/timeline.ts'
+import type { MarkKind } from '../../model/indexes.ts'
+import { floorIndex, NONE } from '../../model/timeline.ts'
 import type { View } from './view-state.ts'
 
 /** A row to select, something to tell the reader, or both. */
