@@ -10,6 +10,7 @@ import { CrashTriggers } from './crash-triggers.ts'
 import { asException, evidenceOf, withEvidence } from './evidence.ts'
 import { asUnlistedRpc, handleRequest } from './handlers.ts'
 import { RunHistory } from './history.ts'
+import { Host } from './host.ts'
 import { InvariantChecker } from './invariants/checker.ts'
 import { INVARIANTS } from './invariants/index.ts'
 import {
@@ -19,69 +20,20 @@ import {
 } from './invariants/invariant.ts'
 import { SERVICE_INVARIANTS } from './invariants/services.ts'
 import { Machine } from './machine.ts'
-import { Network, type NetworkFaults, type OnTravel, RELIABLE } from './network.ts'
+import { Network, type NetworkFaults, RELIABLE } from './network.ts'
 import { NodeLogs } from './node-logs.ts'
 import { Operator } from './operator.ts'
-import type {
-  ClientEnvironment,
-  Disk,
-  Part,
-  Server,
-  ServerDependencies,
-  SnapshotStorage,
-  Timing,
-} from './part.ts'
+import type { ClientEnvironment, Part, Server, ServerDependencies } from './part.ts'
 import { getPeerClass } from './peer.ts'
 import { type Random, randomStreams } from './random.ts'
 import { type NetworkNode, RpcRouter } from './rpc-router.ts'
 import { Scheduler } from './scheduler.ts'
 import { SetupError } from './setup-error.ts'
+import type { SimulationOptions } from './simulation-options.ts'
 import { SkippedRetries } from './skipped-retries.ts'
 import type { AppliedEntry, ServerView } from './view.ts'
-import { withWriteHooks } from './write-hooks.ts'
 
-export interface SimulationOptions<S extends Server> {
-  readonly part: Part<S>
-  readonly size: number
-  readonly seed: number
-  /** 'simulated' by default. */
-  readonly network?: 'simulated' | 'grpc'
-  /** The simulated message latency; 1 to 5 ms by default. */
-  readonly latencyMs?: readonly [min: number, max: number]
-  /** Overrides a message's latency with one delay per delivery; null keeps it random. */
-  readonly delaysOf?: ((rpc: Rpc) => readonly number[] | null) | undefined
-  /** @param checked the names of the invariants that the run is checked against. */
-  readonly logger: (clock: Clock, checked: readonly string[]) => Logger
-  /** What the log calls a server's place in the network; 'server' by default. */
-  readonly noun?: string
-  /** The same for all servers, or chosen whenever one boots. */
-  readonly timing?:
-    | Timing
-    | ((id: number, restarts: number) => Timing | undefined)
-    | undefined
-  /** Serves reads under a leader lease, in parts that support it. */
-  readonly lease?: boolean | undefined
-  /** Invariants to skip, by name, so that a scenario can show the consequences. */
-  readonly except?: readonly string[] | undefined
-  /** Overrides how a server is built, for example to use real sockets. */
-  readonly build?: ((dependencies: ServerDependencies) => S) | undefined
-  /** Opens a storage backend to use instead of the part's simulated disk. */
-  readonly openStorage?: ((id: number) => object) | undefined
-  /** Wraps the random stream that a server picks its election timeouts from. */
-  readonly luck?: ((random: Random) => Random) | undefined
-  /** Called before and after every write to a disk; may throw a PowerFailure. */
-  readonly onWrite?: ((id: number) => void) | undefined
-  /** Waits for the microtask queue to drain, in environments other than Node. */
-  readonly nextTurn?: () => Promise<void>
-  /** Called after each event that violated no invariant. */
-  readonly onEvent?: (id: number) => void
-  /** Called when a server has sent a message, even if it is lost. */
-  readonly onSend?: (rpc: Rpc) => void
-  /** With real sockets: throws a SetupError if a message would not arrive intact. */
-  readonly checkMessage?: ((rpc: Rpc) => void) | undefined
-  /** Called when a message departs, so that it can be animated, dropped or delayed. */
-  readonly onTravel?: OnTravel
-}
+export type { SimulationOptions }
 
 /** One incarnation of a server. */
 interface ServerNode<S> extends NetworkNode {
@@ -89,17 +41,6 @@ interface ServerNode<S> extends NetworkNode {
   readonly view: ServerView
   /** Null if nothing is logged. */
   readonly recorder: ChangeRecorder | null
-}
-
-/** The methods that a part's simulated disk may have. The simulator uses only a few. */
-type SimulatedStorage = Omit<SnapshotStorage, 'close'>
-
-/** The per-server state that survives crashes. */
-interface Host {
-  readonly random: Random
-  readonly costs: CostModel
-  disk: Disk | null
-  incarnation: number
 }
 
 /** How long to wait for a client; far longer than any client's own deadline. */
@@ -188,7 +129,7 @@ export class Simulation<S extends Server = Server> {
       isOnce: ({ from, method }) =>
         from >= FIRST_CLIENT_ID && !part.clients?.mayRepeat?.includes(method),
     })
-    this.hosts = this.ids.map(() => this.createHost())
+    this.hosts = this.ids.map((id) => new Host(id, options, this.nextRandomStream()))
   }
 
   /** Created on first use, so that a `watch` that throws fails the run like any hook. */
@@ -246,7 +187,7 @@ export class Simulation<S extends Server = Server> {
       logger: this.nodeLogs.child({ server: id }, recorder),
       ...(timing && { timing }),
       ...(lease && { lease }),
-      storage: this.createStorage(id, machine) as never,
+      storage: host.createStorage(machine, this.crashes) as never,
       apply: (entry) => this.onApplied(id, machine, entry),
       denied: (index, term) => this.onDenied(id, index, term),
     }
@@ -276,7 +217,7 @@ export class Simulation<S extends Server = Server> {
   found(): number {
     const id = this.ids.length
     this.ids.push(id)
-    this.hosts.push(this.createHost())
+    this.hosts.push(new Host(id, this.options, this.nextRandomStream()))
     return id
   }
 
@@ -479,16 +420,7 @@ export class Simulation<S extends Server = Server> {
    * @returns false if it cannot, because the log is empty or has been compacted.
    */
   loseLastEntry(id: number): boolean {
-    const host = this.host(id)
-    const { currentTerm, votedFor, log, base } = (
-      host.disk as unknown as SimulatedStorage
-    ).load()
-    const disk = this.part.storage?.newDisk() as unknown as SimulatedStorage & Disk
-    if (log.length === 0 || (base && base.index > 0)) return false
-    disk.saveTermAndVote(currentTerm, votedFor)
-    disk.saveEntries(1, log.slice(0, -1))
-    disk.sync()
-    host.disk = disk
+    if (!this.host(id).loseLastEntry()) return false
     this.fault(
       { kind: 'forget', peer: id, over: true },
       `server ${id} loses its last entry`,
@@ -627,20 +559,6 @@ export class Simulation<S extends Server = Server> {
     return invariants.filter(({ name }) => !except.includes(name))
   }
 
-  private createHost(): Host {
-    const {
-      luck: biasRandom = (random: Random) => random,
-      openStorage,
-      part,
-    } = this.options
-    return {
-      random: biasRandom(this.nextRandomStream()),
-      costs: new CostModel(),
-      disk: openStorage ? null : (part.storage?.newDisk() ?? null),
-      incarnation: 0,
-    }
-  }
-
   private host(id: number): Host {
     return this.hosts[id] as Host
   }
@@ -704,23 +622,6 @@ export class Simulation<S extends Server = Server> {
       } else throw error
       if (this.virtualClock) throw error
     }
-  }
-
-  private createStorage(id: number, machine: Machine): object | undefined {
-    const { openStorage, onWrite } = this.options
-    if (openStorage) return openStorage(id)
-    const { disk, costs } = this.host(id)
-    if (!disk) return undefined
-    const { syncs } = this.part.storage as NonNullable<Part['storage']>
-    const atWriteBoundary = (completedWrite: string | null) => {
-      this.crashes.atWrite(id, completedWrite)
-      onWrite?.(id)
-    }
-    const beforeWrite = (name: string, args: readonly unknown[]) => {
-      machine.work(costs.ofSaving(args, syncs.includes(name)))
-      atWriteBoundary(null)
-    }
-    return withWriteHooks(disk, beforeWrite, atWriteBoundary)
   }
 
   /** Creates an RPC stub for another server. */
