@@ -1,47 +1,31 @@
 import type { Logger } from 'pino'
 import type { Fault as FaultLine, Rpc } from '../../base/testlog/event.ts'
-import { violatedInvariant } from '../../base/testlog/invariants.ts'
 import { FIRST_CLIENT_ID } from '../../base/testlog/rpc.ts'
 import { ChangeRecorder } from './change-recorder.ts'
 import { type Clock, realClock, VirtualClock } from './clock.ts'
 import { CostModel } from './costs.ts'
-import { COVERAGE_OBSERVERS } from './coverage-goals.ts'
+// Reports list the coverage goals in the order in which their modules load.
+import './coverage-goals.ts'
 import { CrashTriggers } from './crash-triggers.ts'
-import { asException, evidenceOf, withEvidence } from './evidence.ts'
+import { asException, withEvidence } from './evidence.ts'
 import { asUnlistedRpc, handleRequest } from './handlers.ts'
 import { RunHistory } from './history.ts'
 import { Host } from './host.ts'
-import { InvariantChecker } from './invariants/checker.ts'
-import { INVARIANTS } from './invariants/index.ts'
-import {
-  asViolation,
-  type Invariant,
-  InvariantViolation,
-} from './invariants/invariant.ts'
-import { SERVICE_INVARIANTS } from './invariants/services.ts'
+import type { InvariantViolation } from './invariants/invariant.ts'
 import { Machine } from './machine.ts'
 import { Network, type NetworkFaults, RELIABLE } from './network.ts'
-import { NodeLogs } from './node-logs.ts'
 import { Operator } from './operator.ts'
 import type { ClientEnvironment, Part, Server, ServerDependencies } from './part.ts'
 import { getPeerClass } from './peer.ts'
 import { type Random, randomStreams } from './random.ts'
 import { type NetworkNode, RpcRouter } from './rpc-router.ts'
+import { RunMonitor, type ServerNode } from './run-monitor.ts'
 import { Scheduler } from './scheduler.ts'
 import { SetupError } from './setup-error.ts'
 import type { SimulationOptions } from './simulation-options.ts'
-import { SkippedRetries } from './skipped-retries.ts'
 import type { AppliedEntry, ServerView } from './view.ts'
 
 export type { SimulationOptions }
-
-/** One incarnation of a server. */
-interface ServerNode<S> extends NetworkNode {
-  readonly server: S
-  readonly view: ServerView
-  /** Null if nothing is logged. */
-  readonly recorder: ChangeRecorder | null
-}
 
 /** How long to wait for a client; far longer than any client's own deadline. */
 const DEFAULT_WAIT_LIMIT_MS = 60_000
@@ -68,16 +52,10 @@ export class Simulation<S extends Server = Server> {
   readonly lost = new Set<number>()
   /** The active network degradations, keyed by the fault that causes each. */
   readonly disturbances = new Map<object, Partial<NetworkFaults>>()
-  /** The first invariant violation, which ends the run. */
-  violation: InvariantViolation | null = null
 
   private readonly options: SimulationOptions<S>
-  private readonly nodeLogs: NodeLogs
-  private readonly retries = new SkippedRetries()
+  private readonly monitor: RunMonitor
   private readonly router: RpcRouter
-  private currentChecker: InvariantChecker | null = null
-  /** The first one, which ends the run even if the code that it interrupts catches it. */
-  private setupError: SetupError | null = null
   private readonly virtualClock: VirtualClock | null
   private readonly scheduler: Scheduler | null
   private readonly nextRandomStream: () => Random
@@ -87,7 +65,6 @@ export class Simulation<S extends Server = Server> {
   private readonly clients: NetworkNode[] = []
   /** When the last fault began or ended, or the last command was submitted. */
   private disturbedAt: number
-  private hasEnded = false
 
   constructor(options: SimulationOptions<S>) {
     const { part, size, seed, network = 'simulated' } = options
@@ -102,11 +79,8 @@ export class Simulation<S extends Server = Server> {
     this.scheduler =
       this.virtualClock && new Scheduler(this.virtualClock, options.nextTurn)
     this.clock = this.virtualClock ?? realClock
-    this.logger = options.logger(this.clock, this.checkedNames())
-    // In real time, the servers keep running after a violation.
-    const isOver = () =>
-      this.hasEnded || (this.violation !== null && !!this.virtualClock)
-    this.nodeLogs = new NodeLogs(this.logger, isOver)
+    this.monitor = new RunMonitor(options, this.clock, this.servers)
+    this.logger = this.monitor.logger
     this.disturbedAt = this.clock.now()
     this.nextRandomStream = randomStreams(seed)
     this.random = this.nextRandomStream()
@@ -132,13 +106,9 @@ export class Simulation<S extends Server = Server> {
     this.hosts = this.ids.map((id) => new Host(id, options, this.nextRandomStream()))
   }
 
-  /** Created on first use, so that a `watch` that throws fails the run like any hook. */
-  private get checker(): InvariantChecker {
-    this.currentChecker ??= new InvariantChecker([
-      ...this.invariants(),
-      ...COVERAGE_OBSERVERS,
-    ])
-    return this.currentChecker
+  /** The first invariant violation, which ends the run. */
+  get violation(): InvariantViolation | null {
+    return this.monitor.violation
   }
 
   /** Boots and starts all servers. */
@@ -149,7 +119,7 @@ export class Simulation<S extends Server = Server> {
 
   /** Builds a server on a fresh machine, using the data on its disk. */
   boot(id: number): S {
-    const { part } = this
+    const { part, monitor } = this
     const host = this.host(id)
     host.incarnation += 1
     const { random, costs } = host
@@ -162,9 +132,9 @@ export class Simulation<S extends Server = Server> {
       onPowerFailure: () => this.crash(id),
       describe: () => ({ server: id, term: node.view.term, role: node.view.role }),
       explain: (error) => {
-        if (error instanceof SetupError) this.setupError ??= error
-        this.setupError ??= asUnlistedRpc(part, server, error)
-        return this.setupError ?? error
+        if (error instanceof SetupError) monitor.setupError ??= error
+        monitor.setupError ??= asUnlistedRpc(part, server, error)
+        return monitor.setupError ?? error
       },
     })
     const { timing: timingOption, lease, build = part.build } = this.options
@@ -184,12 +154,12 @@ export class Simulation<S extends Server = Server> {
       peerTo: (to) => this.createPeer(id, to) as never,
       clock: machine.clock,
       random,
-      logger: this.nodeLogs.child({ server: id }, recorder),
+      logger: monitor.nodeLogs.child({ server: id }, recorder),
       ...(timing && { timing }),
       ...(lease && { lease }),
       storage: host.createStorage(machine, this.crashes) as never,
       apply: (entry) => this.onApplied(id, machine, entry),
-      denied: (index, term) => this.onDenied(id, index, term),
+      denied: (index, term) => monitor.onDenied(id, this.serverNode(id), index, term),
     }
     let server: S
     try {
@@ -233,7 +203,7 @@ export class Simulation<S extends Server = Server> {
   join(): ClientEnvironment {
     const id = FIRST_CLIENT_ID + this.clients.length
     const random = this.nextRandomStream()
-    const logger = this.nodeLogs.child({ client: id })
+    const logger = this.monitor.nodeLogs.child({ client: id })
     const machine = new Machine({
       clock: this.clock,
       afterEvent: () => this.scheduler?.settleSoon(),
@@ -327,7 +297,7 @@ export class Simulation<S extends Server = Server> {
     }
     if (this.scheduler) await this.scheduler.sleep(ms)
     else await new Promise((resolve) => setTimeout(resolve, ms))
-    this.throwIfFailed()
+    this.monitor.throwIfFailed()
   }
 
   /**
@@ -371,8 +341,7 @@ export class Simulation<S extends Server = Server> {
 
   /** Ends the run. Clients that are still waiting never finish. */
   end(): void {
-    if (!this.violation) this.recordUntraced()
-    this.hasEnded = true
+    this.monitor.end()
     this.scheduler?.end()
   }
 
@@ -398,7 +367,7 @@ export class Simulation<S extends Server = Server> {
     }
     this.fault({ kind: 'restart', peer: id }, `${this.nameOf(id)} restarts`)
     this.lost.delete(id)
-    this.currentChecker?.restarted(id)
+    this.monitor.onRestart(id)
     this.history.noteRestart(id)
     this.boot(id)
   }
@@ -411,7 +380,7 @@ export class Simulation<S extends Server = Server> {
     this.audit()
     this.fault({ kind: 'restore', over: true }, 'a restore starts a new cluster')
     this.founders = []
-    this.currentChecker = null
+    this.monitor.resetInvariants()
   }
 
   /**
@@ -442,8 +411,7 @@ export class Simulation<S extends Server = Server> {
 
   /** Writes a line to the test log on the simulator's behalf. */
   note(event: string, message: string, fields: object = {}): void {
-    this.nodeLogs.flush()
-    this.logger.info({ event, ...fields }, message)
+    this.monitor.note(event, message, fields)
   }
 
   fault(fault: FaultLine, message: string): void {
@@ -470,26 +438,15 @@ export class Simulation<S extends Server = Server> {
    * @throws SetupError if that is why the run ended.
    */
   noteViolation(error: unknown): InvariantViolation {
-    if (this.setupError) throw this.setupError
-    if (error instanceof SetupError) throw error
-    const violation = asViolation(error)
-    if (this.violation) return violation
-    this.recordUntraced()
-    this.violation = violation
-    const fields = {
-      invariant: violatedInvariant(violation),
-      evidence: evidenceOf(violation),
-    }
-    this.note('check', violation.message, fields)
-    return violation
+    return this.monitor.noteViolation(error)
   }
 
   /** Rechecks every server against its entire log. @throws InvariantViolation */
   audit(): void {
     for (const id of this.ids) {
-      this.runCheck(() => this.checker.audit(id, this.view(id)))
+      this.monitor.runCheck(() => this.monitor.checker.audit(id, this.view(id)))
     }
-    this.throwIfFailed()
+    this.monitor.throwIfFailed()
   }
 
   /** @throws if this run uses real sockets, where slowness cannot be simulated. */
@@ -505,13 +462,8 @@ export class Simulation<S extends Server = Server> {
   carry(rpc: Rpc, arrive: (args: Rpc['args']) => void): void {
     // With real sockets, nothing else checks the sender after its event.
     this.checkServer(rpc.from)
-    this.runCheck(() => this.options.checkMessage?.(rpc))
+    this.monitor.runCheck(() => this.options.checkMessage?.(rpc))
     this.router.carry(rpc, arrive)
-  }
-
-  private throwIfFailed(): void {
-    const failure = this.setupError ?? this.violation
-    if (failure) throw failure
   }
 
   private node(id: number): NetworkNode {
@@ -529,36 +481,6 @@ export class Simulation<S extends Server = Server> {
     )
   }
 
-  /** Catches up on an event that an error has interrupted. */
-  private recordUntraced(): void {
-    try {
-      for (const node of this.servers)
-        if (!node.machine.crashed) node.recorder?.catchUp()
-      this.nodeLogs.flush()
-    } catch {
-      // The error may have left a server unreadable, and must not be masked.
-    }
-  }
-
-  /** Leaves out the invariants that have nothing to check in this part. */
-  private checkedNames(): string[] {
-    const { part } = this
-    const hasLog = part.submit !== undefined || part.clients !== undefined
-    return this.invariants()
-      .filter(({ ofLogs, needs }) => (hasLog || !ofLogs) && (!needs || part[needs]))
-      .flatMap(({ name, isCoverage }) => (isCoverage ? [] : name))
-  }
-
-  private invariants(): Invariant[] {
-    const { part, except = [] } = this.options
-    const invariants = [
-      ...INVARIANTS,
-      ...(part.clients ? SERVICE_INVARIANTS : []),
-      ...(part.rules ?? []),
-    ]
-    return invariants.filter(({ name }) => !except.includes(name))
-  }
-
   private host(id: number): Host {
     return this.hosts[id] as Host
   }
@@ -573,55 +495,18 @@ export class Simulation<S extends Server = Server> {
   }
 
   private checkServer(id: number): void {
-    const { view, recorder } = this.serverNode(id)
-    if (!this.violation && !this.hasEnded) recorder?.catchUp()
-    this.nodeLogs.flush()
-    this.runCheck(() => this.checker.observe(id, view))
+    const node = this.serverNode(id)
+    this.monitor.afterEvent(id, node)
     this.options.onEvent?.(id)
-    this.crashes.afterEvent(id, view)
+    this.crashes.afterEvent(id, node.view)
   }
 
   private onApplied(id: number, machine: Machine, entry: AppliedEntry): void {
     if (machine.crashed) return
-    const { costs, view, recorder } = this.serverNode(id)
-    machine.work(costs.ofHandling(0, 1))
-    if (recorder) {
-      this.retries.noteApplied(id, entry, view)
-      recorder.noteApplied(entry.index, this.retries.skippedBy(id)[entry.index])
-      this.nodeLogs.afterApply()
-    }
-    this.runCheck(
-      () => this.checker.applied(id, view, entry),
-      () => recorder?.recordApply(entry),
-    )
+    const node = this.serverNode(id)
+    machine.work(node.costs.ofHandling(0, 1))
+    this.monitor.onApplied(id, node, entry)
     this.history.noteApplied(id, entry)
-  }
-
-  private onDenied(id: number, index: number, term: number): void {
-    const { view, trace } = this.serverNode(id)
-    this.runCheck(
-      () => this.checker.denied(id, view, index, term),
-      () => trace('note', `tells a client that entry ${index} was not done`, {}),
-    )
-  }
-
-  /**
-   * Stores a failure, because in real time nothing catches errors from timers.
-   *
-   * @param logEvent logs the event that a violation interrupts.
-   */
-  private runCheck(check: () => void, logEvent?: () => void): void {
-    if (this.violation || this.setupError) return
-    try {
-      check()
-    } catch (error) {
-      if (error instanceof SetupError) this.setupError = error
-      else if (error instanceof InvariantViolation) {
-        logEvent?.()
-        this.noteViolation(error)
-      } else throw error
-      if (this.virtualClock) throw error
-    }
   }
 
   /** Creates an RPC stub for another server. */
