@@ -1,0 +1,59 @@
+/** Browser tests for the site's search. */
+
+import { expect } from 'vitest'
+import { pageTest } from '../../../support/page-test.ts'
+import { siteAddress } from '../built-site.ts'
+import { newPage, openHome } from '../pages.ts'
+import { BASE } from '../site.ts'
+
+pageTest('search leads from every glossary term to its chapter and entry', async () => {
+  const { page } = await newPage()
+  await page.clock.install()
+  await page.goto(`${siteAddress()}/glossary.html`)
+  await page.waitForFunction('document.querySelector("#app").__vue_app__')
+  const entries = await page.evaluate<{ term: string; id: string; link: string }[]>(
+    `[...document.querySelectorAll('.vp-doc p > strong:first-child > a')].map((a) => (
+      { term: a.textContent, id: a.closest('p').id, link: a.pathname + a.hash }
+    ))`,
+  )
+  expect(entries.length).toBeGreaterThan(80)
+  await page.locator('#local-search button').click()
+  const input = page.locator('#localsearch-input')
+  await input.fill('election')
+  await page.locator('.results .result').first().waitFor()
+  const topThree = async (query: string) => {
+    await input.fill(query)
+    // Skips the search box's debounce.
+    await page.clock.fastForward(1_000)
+    return page.evaluate<string[]>(
+      `[...document.querySelectorAll('.result')].slice(0, 3).map((a) => a.pathname + a.hash)`,
+    )
+  }
+  for (const { term, id, link } of entries) {
+    const results = await topThree(term)
+    expect.soft(results, term).toContain(`${BASE}glossary.html#${id}`)
+    if (/part\d\.html#/.test(link)) expect.soft(results, term).toContain(link)
+  }
+  for (const [query, first] of [
+    ['log matching', 'part2.html#accepting-entries'],
+    ['commit index', 'part2.html#committing'],
+    ['retries', 'part4.html#client-retries'],
+    ['terms', 'part1.html#roles-and-terms'],
+    ['majority', 'part0.html#majorities-and-quorums'],
+    ['commitUpTo', 'source/part2-src-raft-ts.html#L'],
+  ] as const)
+    expect.soft((await topThree(query))[0], query).toContain(BASE + first)
+})
+
+pageTest('search finds a definition in the code and links to its line', async () => {
+  const page = await openHome()
+  await page.locator('#local-search button').click()
+  await page.locator('#localsearch-input').fill('becomeFollower')
+  await page
+    .locator('.results .result', { hasText: 'part3/src/raft.ts' })
+    .first()
+    .click()
+  const line = page.locator('.linked-line')
+  await line.waitFor()
+  expect(await line.textContent()).toContain('private becomeFollower(')
+})
