@@ -22,7 +22,9 @@ function areas(): string[] {
       box(x, y, width, AREA_HEIGHT, 'box'),
       label(middle, y + 23, name, 'code strong'),
       label(middle, y + 42, job, 'small'),
-      row < 3 && name !== 'sim' ? straightArrow(middle, y + AREA_HEIGHT, middle, y + ROW_HEIGHT) : '',
+      row < 3 && name !== 'sim'
+        ? straightArrow(middle, y + AREA_HEIGHT, middle, y + ROW_HEIGHT)
+        : '',
     ]
   }
   return [
