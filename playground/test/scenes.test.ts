@@ -149,7 +149,7 @@ test('delayed response: the append is logged twice but applied once', async () =
   expect(playback.simulation.heldResponses).toBe(2)
   expect(playback.simulation.requests.at(-1)?.outcome).toBeNull()
   for (const id of playback.simulation.ids) {
-    expect(playback.simulation.condition(id).skipped).toEqual({ 5: 4 })
+    expect(playback.simulation.condition(id).skipped).toEqual({ 5: 'retry of 4' })
     expect(playback.simulation.keysAt(id)).toMatchObject([{ key: 'x', value: 'ab' }])
   }
   await at(2500)

@@ -6,6 +6,7 @@ import { describeMembers, entryMembers } from 'tools/testlog/entry'
 import type { Role, State, TestLogLine } from 'tools/testlog/event'
 import type { Candidacy } from './liveness.ts'
 import type { Membership } from './membership.ts'
+import type { StateMachines } from './state-machines.ts'
 import type { Unaccepted } from './unaccepted.ts'
 
 type Logger = ServerDependencies['logger']
@@ -17,6 +18,8 @@ export type PlayEvent = Omit<TestLogLine, 'test'> & {
   readonly ignored?: string
   /** On apply: describes an entry that changes the membership. */
   readonly change?: string
+  /** On apply: why the state machine didn't execute the entry. */
+  readonly skipReason?: string
   /** On submit: why the server didn't append the command. */
   readonly unaccepted?: Unaccepted
   /** A timeout or pre-vote that leads nowhere, because the server isn't a member. */
@@ -33,16 +36,19 @@ export class EventRecorder {
   private readonly lastRoles = new Map<number, Role>()
   private readonly view: (id: number) => ServerView
   private readonly membership: Membership | null
+  private readonly stateMachines: StateMachines
   private readonly onRecord: (event: PlayEvent) => void
 
   /** @param membership null if the part has no membership changes. */
   constructor(
     view: (id: number) => ServerView,
     membership: Membership | null,
+    stateMachines: StateMachines,
     onRecord: (event: PlayEvent) => void,
   ) {
     this.view = view
     this.membership = membership
+    this.stateMachines = stateMachines
     this.onRecord = onRecord
   }
 
@@ -61,10 +67,14 @@ export class EventRecorder {
     const { rpc, server, role } = line
     const previousRole = server === undefined ? undefined : this.lastRoles.get(server)
     const change = this.appliedChange(line)
+    const skipReason =
+      line.event === 'apply' &&
+      this.stateMachines.skipReasons(server ?? -1)[line.index ?? 0]
     const event = {
       ...line,
       ...(previousRole && { was: previousRole }),
       ...(change && { change }),
+      ...(skipReason && { skipReason }),
       ...(this.isFutile(line) && { isFutile: true as const }),
     }
     this.events.push(event)

@@ -41,8 +41,8 @@ export interface ServerCondition {
   readonly votes: readonly number[]
   /** While it is a leader: what it knows about each peer's log. */
   readonly progress: Pick<State, 'nextIndex' | 'matchIndex'> | null
-  /** The indexes of the retries that it skipped, each with that of the original. */
-  readonly skipped: Readonly<Record<number, number>>
+  /** The indexes of the entries that it didn't execute, each with the reason. */
+  readonly skipped: Readonly<Record<number, string>>
 }
 
 /** The membership operations that are currently possible. */
@@ -93,6 +93,7 @@ export class PlaygroundSimulation {
     this.recorder = new EventRecorder(
       (id) => this.view(id),
       part.adapter.members ? this.membership : null,
+      this.stateMachines,
       (event) => {
         if (event.client !== undefined) this.client.track(event)
         if (event.event === 'drop' && event.rpc)
@@ -126,7 +127,9 @@ export class PlaygroundSimulation {
           this.membership.noteApplied(entry, view, this.now)
           dependencies.apply(entry)
         }
-        return build({ ...dependencies, clock, apply })
+        const server = build({ ...dependencies, clock, apply })
+        this.stateMachines.watch(dependencies.id, server)
+        return server
       },
       onTravel: (rpc, ms, flight) => this.traffic.depart(rpc, this.now, ms, flight),
       onEvent: (id) => {
@@ -185,7 +188,7 @@ export class PlaygroundSimulation {
       electionTimer: this.serverClocks.get(id)?.electionTimer ?? null,
       votes: votes.filter((voter) => members.includes(voter)),
       progress: role === 'Leader' ? (this.recorder.lastStates.get(id) ?? null) : null,
-      skipped: this.stateMachines.skippedBy(id),
+      skipped: this.stateMachines.skipReasons(id),
     }
   }
 

@@ -10,9 +10,52 @@ export interface StoredKey {
 
 type Store = Pick<ServerView, 'lookUp'>
 
-/** Watches the servers' key/value stores: what they hold, and which retries they skip. */
+/** The session table of parts 5 to 7. */
+interface Sessions {
+  apply(entry: object, index: number, term: number): { readonly kind: string }
+}
+
+/** The results with which the session table rejects an entry. */
+const REJECTIONS: Readonly<Record<string, string>> = {
+  'no session': 'session expired',
+  'too old': 'sequence number too old',
+}
+
+/** Watches the servers' key/value stores: what they hold, and which entries they skip. */
 export class StateMachines extends SkippedRetries {
   private readonly keys = new Set<string>()
+  /** Why each server's session table rejected an entry, by index. */
+  private readonly rejections: Record<number, string>[] = []
+
+  /** Maps the index of each entry that a server didn't execute to the reason. */
+  skipReasons(server: number): Readonly<Record<number, string>> {
+    const reasons = { ...this.rejections[server] }
+    for (const [index, original] of Object.entries(this.skippedBy(server)))
+      if (!reasons[original]) reasons[Number(index)] = `retry of ${original}`
+    return reasons
+  }
+
+  /** Listens to the session table, since a result goes only to a client that waits. */
+  watch(id: number, server: object): void {
+    const { service } = server as { service?: { machine?: Sessions } }
+    if (!service?.machine) return
+    const rejections = this.rejections[id] ?? {}
+    this.rejections[id] = rejections
+    let current = service.machine
+    // Restoring a snapshot replaces the table.
+    const set = (sessions: Sessions) => {
+      const apply = sessions.apply.bind(sessions)
+      current = sessions
+      sessions.apply = (entry, index, term) => {
+        const result = apply(entry, index, term)
+        const reason = REJECTIONS[result.kind]
+        if (reason) rejections[index] = reason
+        return result
+      }
+    }
+    set(current)
+    Object.defineProperty(service, 'machine', { get: () => current, set })
+  }
 
   /** Reads key by key, because a list would clone the store, and that hides some bugs. */
   keysIn(store: Store): StoredKey[] {

@@ -193,8 +193,8 @@ function entryBox(row: LogRow, index: number, leader: LogRow | undefined): HTMLE
   const classes = ['entry', `term-${entry.term % TERM_COLOR_COUNT}`]
   if (isCommitted) classes.push('committed')
   if (differs) classes.push('differs')
-  const original = index <= row.lastApplied ? row.skipped[index] : undefined
-  if (original) classes.push('skipped')
+  const reason = index <= row.lastApplied && row.skipped[index]
+  if (reason) classes.push('skipped')
   const label = entryLabel(entry, row.log, index)
   const status = isCommitted ? ', committed' : ', not committed'
   return h(
@@ -202,7 +202,7 @@ function entryBox(row: LogRow, index: number, leader: LogRow | undefined): HTMLE
     { class: classes.join(' '), title: `${label}, from term ${entry.term}` },
     h('span', { class: 'command' }, label),
     h('small', {}, ` t${entry.term}`),
-    original ? h('em', {}, ` retry of ${original}: skipped`) : null,
+    reason ? h('em', {}, ` ${reason}: skipped`) : null,
     h(
       'span',
       { class: 'unseen' },

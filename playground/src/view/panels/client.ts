@@ -1,7 +1,7 @@
 import { describeOperation } from 'tools/testlog/command'
 import { button, h, listen, setText } from 'tools/web/dom'
 import { MAX_COMMAND_LENGTH, type UntimedAction } from '../../sim/action.ts'
-import type { ClientRequest } from '../../sim/simulation/client.ts'
+import { type ClientRequest, isAtServer } from '../../sim/simulation/client.ts'
 import type { Run } from '../../sim/simulation/simulation.ts'
 
 const MAX_REQUESTS_SHOWN = 8
@@ -19,6 +19,7 @@ export class ClientConsole {
   private readonly operationSelect = h('select')
   private readonly keyInput = textInput('Key')
   private readonly valueInput = textInput('Value')
+  private readonly serverSelect = h('select', { 'aria-label': 'At server' })
   private readonly holdResponsesButton = button('Hold back', () => this.holdOrRelease())
   private readonly historyTitle = h('h3')
   private readonly requestHistory = h('ol', { class: 'responses', tabindex: 0 })
@@ -47,6 +48,7 @@ export class ClientConsole {
       this.operationSelect,
       this.keyInput,
       this.valueInput,
+      this.serverSelect,
       sendButton,
       this.holdResponsesButton,
     ]
@@ -86,6 +88,11 @@ export class ClientConsole {
     this.simulation = simulation
     this.element.hidden = !simulation.part.hasLog
     this.renderSubmitButtons(simulation)
+    const { options } = this.serverSelect
+    for (const id of simulation.ids.slice(options.length))
+      options.add(h('option', { value: id }, `server ${id}`))
+    // Rewinding can undo the addition of a server.
+    options.length = simulation.ids.length
     this.renderHold(simulation.heldResponses)
     this.renderRequests(shown.requests)
   }
@@ -133,16 +140,19 @@ export class ClientConsole {
     this.updateValueInput(part.adapter.clients?.asks)
   }
 
-  /** Only some requests have a value. */
+  /** Only some requests have a value or a server. */
   private updateValueInput(
     operations = this.simulation?.part.adapter.clients?.asks,
   ): void {
-    this.valueInput.hidden = (operations?.[this.operationSelect.value]?.length ?? 0) < 2
+    const { value: what } = this.operationSelect
+    this.serverSelect.hidden = !isAtServer(what)
+    this.valueInput.hidden = isAtServer(what) || (operations?.[what]?.length ?? 0) < 2
   }
 
   private sendRequest(): void {
     const [operation, key] = [this.operationSelect.value, this.keyInput.value.trim()]
-    const value = this.valueInput.hidden ? '' : this.valueInput.value
+    const { value = '' } =
+      [this.valueInput, this.serverSelect].find((each) => !each.hidden) ?? {}
     if (key !== '') this.act({ do: 'ask', what: operation, key, value })
   }
 
@@ -165,19 +175,13 @@ export class ClientConsole {
     this.renderKey = renderKey
     const latest = requests.slice(-MAX_REQUESTS_SHOWN).toReversed()
     const items = latest.map((request) => {
-      const { f, key, value, stale, outcome } = request
-      const text = `${stale ? 'stale ' : ''}${describeOperation({ op: f, key, value })}`
-      const outcomeName = outcome ?? 'waits'
+      const { text, status, result } = describeRequest(request)
       return h(
         'li',
         {},
         h('code', { class: 'request-text' }, text),
-        h(
-          'span',
-          { class: `outcome ${outcomeName.replace(' ', '-')}` },
-          outcome ?? 'pending',
-        ),
-        h('span', { class: 'time' }, describeResponse(request)),
+        h('span', { class: `outcome ${status.replaceAll(' ', '-')}` }, status),
+        h('span', { class: 'time' }, result),
       )
     })
     const hint = h(
@@ -198,6 +202,22 @@ function textInput(label: string): HTMLInputElement {
   const input = h('input', { type: 'text', maxlength: MAX_COMMAND_LENGTH })
   input.setAttribute('aria-label', label)
   return input
+}
+
+/** The three pieces of a request's row. */
+export function describeRequest(
+  request: ClientRequest,
+): Record<'text' | 'status' | 'result', string> {
+  const { f, key, value, stale, outcome, route } = request
+  const text = `${stale ? 'stale ' : ''}${describeOperation({ op: f, key, value })}`
+  const [status, result] = [outcome ?? 'pending', describeResponse(request)]
+  if (!route) return { text, status, result }
+  const { asked, exists, server } = route
+  return {
+    text: `${text} at server ${asked}`,
+    status: exists ? status : 'no such server',
+    result: server === Number(asked) ? result : `server ${server}: ${result || status}`,
+  }
 }
 
 function describeResponse({ f, outcome, response }: ClientRequest): string {
