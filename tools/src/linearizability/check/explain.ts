@@ -23,10 +23,7 @@ export function explainCheckResult(
   const after = operations.some(isSpecified) ? replayOrder(order) : null
   const stuckLines = stuckAt.slice(0, MAX_SHOWN_OPERATIONS).flatMap((index) => {
     const correct = after?.correctResult(operations[index] as Operation)
-    const note =
-      correct && !longest.includes(index)
-        ? [`    its specification returns ${correct}`]
-        : []
+    const note = correct ? [`    its specification returns ${correct}`] : []
     return [toLine(index), ...note]
   })
   if (longest.length === 0) {

@@ -386,6 +386,17 @@ test('a violation reports the longest valid order and the blocked operation', ()
   expect(result.key).toBe('x')
 })
 
+test('an operation in the longest valid order is never reported as blocked', () => {
+  // Each claims to be the first, so either order is stuck at the other.
+  const first = (value: string) => ({
+    ...put([1, 2], value),
+    response: { previous: null },
+  })
+  const { longest, stuckAt } = check(buildHistory([first('a'), first('b')]))
+  expect([longest.length, stuckAt.length]).toEqual([1, 1])
+  expect(stuckAt).not.toEqual(longest)
+})
+
 /** Concurrent puts, then two reads that disagree. The cas turns off most shortcuts. */
 const intractable = (count: number): OperationSpec[] => [
   ...Array.from({ length: count }, (_, i) => put([i, 100 + i], `${i}`)),
