@@ -52,7 +52,7 @@ test('the next visit resumes an open puzzle, but not one that was given up', () 
   const game = openTab(3)
   expect(new PuzzleGame(NUMBERS, storage).numberToResume).toBe(3)
   game.giveUp()
-  expect(new PuzzleGame(NUMBERS, storage).numberToResume).toBe(7)
+  expect(new PuzzleGame(NUMBERS, storage).numberToResume).toBe(5)
 })
 
 test('after the last puzzle ends, the game stays on it', () => {

@@ -103,6 +103,11 @@ test('solved puzzles never repeat, and skipped ones come last', () => {
   const solved = { ...NEW_ATTEMPT, state: 'solved' } as const
   const numbers = [3, 1, 2]
   expect(nextPuzzleNumber(numbers, { current: null, attempts: {} })).toBe(3)
+  expect(nextPuzzleNumber(numbers, { current: 1, attempts: { 1: open } })).toBe(2)
+  const allOpen = { 1: open, 2: open, 3: open }
+  expect(
+    numbers.map((current) => nextPuzzleNumber(numbers, { current, attempts: allOpen })),
+  ).toEqual([1, 2, 3])
   expect(nextPuzzleNumber(numbers, { current: 3, attempts: { 3: open } })).toBe(1)
   expect(
     nextPuzzleNumber(numbers, { current: 2, attempts: { 3: open, 1: solved, 2: open } }),
