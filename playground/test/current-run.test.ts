@@ -46,6 +46,21 @@ const TRANSITIONS: Transition[] = [
   ['a takeover', 'its scene', () => run.returnToScene(), 'scene=split-vote&step=2'],
 ]
 
+test('a bug keeps its lease reads in a new cluster, and its card says which it has', async () => {
+  const bug = GALLERY.find(({ lease }) => lease) as GalleryBug
+  const setup = { ...SETUP, part: bug.part }
+  const state = () => [
+    run.playback.recording.lease,
+    /Lease reads/.test(run.variant?.note ?? ''),
+  ]
+  await run.openBug(bug)
+  await run.openSetup(setup)
+  expect(state()).toEqual(['yes', true])
+  await run.replay({ ...setup, mistake: bug.name, actions: [] })
+  await run.openSetup({ ...setup, seed: 9 })
+  expect(state()).toEqual([undefined, false])
+})
+
 test.each(TRANSITIONS)(
   '%s switches to %s only once it loads',
   async (from, to, go, hash) => {

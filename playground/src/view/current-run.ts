@@ -84,13 +84,19 @@ export class CurrentRun {
   /** Opens a recording with its gallery bug, if it names one. @throws LinkError */
   async replay(recording: Recording, time = 0): Promise<void> {
     const bug = await findBug(recording)
-    await this.open(recording, bug && variantForBug(bug), time)
+    const lease = recording.lease === 'yes'
+    await this.open(recording, bug && variantForBug({ ...bug, lease }), time)
   }
 
-  /** A variant stays within its part. A new part starts with a leader. */
+  /** A variant keeps its part and its lease reads. A new part starts with a leader. */
   async openSetup(setup: ClusterSetup): Promise<void> {
-    const isNewPart = setup.part !== this.playback.recording.part
-    await this.open({ ...setup, actions: [] }, isNewPart ? null : this.variant)
+    const { part, lease } = this.playback.recording
+    const isNewPart = setup.part !== part
+    const variant = isNewPart ? null : this.variant
+    await this.open(
+      { ...setup, ...(variant && lease && { lease }), actions: [] },
+      variant,
+    )
     if (isNewPart) await this.playback.runToLeader()
   }
 
