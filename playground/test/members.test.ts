@@ -38,6 +38,22 @@ test('leadership transfers to the chosen server', async () => {
   const simulation = await clusterWithLeader(7)
   await actAndWait(simulation, { do: 'lead', server: 2 }, 500)
   expect(simulation.leader).toBe(2)
+  expect(simulation.events.map(describeEvent).join()).not.toContain('gives up')
+})
+
+test('a leadership transfer that fails is reported', async () => {
+  const run = await play(7, '600,cut,0,2;610,lead,2', 2000)
+  expect(run.leader).toBe(0)
+  expect(run.events.map(describeEvent)).toContain(
+    'The leader gives up the transfer to server 2: server 2 did not become leader in time',
+  )
+})
+
+test('the client’s lost message is described as its own', async () => {
+  const run = await play(7, '600,crash,1;610,ask,get at server,x,1', 700)
+  expect(run.events.map(describeEvent)).toContain(
+    'The client’s Get to 1 is lost: server is down',
+  )
 })
 
 test.each(['crash', 'pause', 'disconnect'] as const)(

@@ -68,7 +68,7 @@ export class RequestedChanges {
   }
 
   /**
-   * The operator silently drops a change that the leader rejects for good.
+   * The operator silently drops a transfer that fails, and a change that is rejected.
    *
    * @returns the same part, but one that reports those.
    */
@@ -81,7 +81,11 @@ export class RequestedChanges {
           this.settleRemoval(request.remove, part.view(leader), report)
         onResult(isSettled)
       })
-    return { ...part, members: { ...members, change } }
+    const handOver: typeof members.handOver = (leader, to) =>
+      members.handOver(leader, to, (reason) =>
+        report(`the leader gives up the transfer to server ${to}: ${reason}`),
+      )
+    return { ...part, members: { change, handOver } }
   }
 
   private settleRemoval(

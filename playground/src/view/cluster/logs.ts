@@ -115,7 +115,7 @@ export class LogTable {
         compacted.length > 0 ? snapshotCell(row, compacted) : null,
         ...columns
           .slice(compacted.length)
-          .map((index) => logCell(row, index, leaderRow)),
+          .map((index) => logCell(row, index, entryBox(row, index, leaderRow, rows))),
         row.keys === null
           ? null
           : h('td', { class: 'store' }, h('span', { title: row.keys }, row.keys)),
@@ -138,10 +138,14 @@ export class LogTable {
   }
 }
 
-function entryLabel(entry: Entry, log: LogRow['log'], index: number): string {
+/** Logs that share an entry share what precedes it, even if some have compacted that. */
+function entryLabel(entry: Entry, rows: readonly LogRow[], index: number): string {
   const ids = entryMembers(entry)
   if (!ids) return describeCommand(entry.command)
-  const previous = log.slice(0, index - 1).findLast(entryMembers)
+  const previous = rows
+    .filter(({ log }) => log[index - 1]?.term === entry.term)
+    .map(({ log }) => log.slice(0, index - 1).findLast(entryMembers))
+    .find(Boolean)
   return describeMembers(ids, entryMembers(previous) ?? undefined)
 }
 
@@ -161,8 +165,8 @@ function snapshotCell(row: LogRow, indexes: readonly number[]): HTMLElement {
   return h('td', attributes, label, pointers(row, indexes))
 }
 
-function logCell(row: LogRow, index: number, leader: LogRow | undefined): HTMLElement {
-  const cell = h('td', {}, entryBox(row, index, leader), pointers(row, [index]))
+function logCell(row: LogRow, index: number, box: HTMLElement): HTMLElement {
+  const cell = h('td', {}, box, pointers(row, [index]))
   if (index <= row.snapshotIndex) cell.className = 'snapshot'
   return cell
 }
@@ -182,7 +186,12 @@ function pointers({ match, next }: LogRow, indexes: readonly number[]): HTMLElem
   )
 }
 
-function entryBox(row: LogRow, index: number, leader: LogRow | undefined): HTMLElement {
+function entryBox(
+  row: LogRow,
+  index: number,
+  leader: LogRow | undefined,
+  rows: readonly LogRow[],
+): HTMLElement {
   const entry = row.log[index - 1]
   if (!entry) return h('span', { class: 'slot' })
   const isCommitted = index <= row.commitIndex
@@ -195,7 +204,7 @@ function entryBox(row: LogRow, index: number, leader: LogRow | undefined): HTMLE
   if (differs) classes.push('differs')
   const reason = index <= row.lastApplied && row.skipped[index]
   if (reason) classes.push('skipped')
-  const label = entryLabel(entry, row.log, index)
+  const label = entryLabel(entry, rows, index)
   const status = isCommitted ? ', committed' : ', not committed'
   return h(
     'span',

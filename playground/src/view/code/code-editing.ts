@@ -23,6 +23,7 @@ import { renderDiff } from './variant-card.ts'
 
 /** How long a run continues after its last action, so that the liveness check fires. */
 const SETTLE_MS = 6_000
+const WITHOUT_BUG = 'The gallery bug isn’t in this code, and Run replaces it. '
 
 export interface CodeEditingActions {
   /** Shows the part with a change. */
@@ -49,9 +50,15 @@ export class CodeEditing {
     this.element.append(this.editor.element, this.consentDialog)
   }
 
-  /** @param text the changed raft.ts that is running; null for the original. */
-  edit(part: number, text: string | null): void {
-    this.editor.open(part, raftFilePath(part), originalSource(part), text)
+  /** @param variant the code that is running beside the original. */
+  edit(part: number, variant: Variant | null): void {
+    this.editor.open(
+      part,
+      raftFilePath(part),
+      originalSource(part),
+      variant?.text ?? null,
+    )
+    if (variant?.text === null) this.editor.status.prepend(WITHOUT_BUG)
   }
 
   /**

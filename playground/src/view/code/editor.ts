@@ -35,7 +35,7 @@ export class Editor {
   readonly element = h('dialog', { class: 'editor', 'aria-label': 'Edit the code' })
   private readonly actions: EditorActions
   private readonly title = h('h3')
-  private readonly status = h('p', { class: 'said', role: 'status' })
+  readonly status = h('p', { class: 'said', role: 'status' })
   private readonly runButton = button('Run', () => void this.run(), {
     class: 'primary',
     title: 'Ctrl+Enter',

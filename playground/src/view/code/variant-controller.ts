@@ -49,9 +49,7 @@ export class VariantController {
   openEditor(): void {
     const { run } = this
     this.loadEditor()
-      .then((editing) =>
-        editing.edit(run.playback.recording.part, run.variant?.text ?? null),
-      )
+      .then((editing) => editing.edit(run.playback.recording.part, run.variant))
       .catch(this.page.notices.showLoadError)
   }
 

@@ -60,6 +60,12 @@ export function releaseClickedButton({ detail, target }: MouseEvent): void {
   if (detail > 0 && !clicked?.closest('dialog')) clicked?.blur()
 }
 
+/** A double click on a fault's button would undo the fault, or inject two. */
+export function ignoreSecondClick(event: MouseEvent): void {
+  const isFault = (event.target as Element).closest('.server, .message, .faults, .stage')
+  if (isFault && event.detail === 2) event.stopPropagation()
+}
+
 /** Whether a part has what a shortcut needs. */
 export function isSupported(key: ShortcutKey, { hasLog, adapter }: Part): boolean {
   if (key === 'C') return hasLog

@@ -96,7 +96,7 @@ interface MembershipAdapter<S> {
     onResult: (isSettled: boolean) => void,
   ): void
   /** Asks a leader to transfer leadership. */
-  handOver(server: S, to: number): void
+  handOver(server: S, to: number, onFailure?: (reason: string) => void): void
 }
 
 interface ClientAdapter {

@@ -215,6 +215,21 @@ pageTest('the playground fits one laptop screen or three phone screens', async (
   }
 })
 
+pageTest('a read names its server, and a double click acts once', async () => {
+  const actions = '100,timeout,0;400,ask,put,x,1;700,snapshot,1;800,add;1500,snapshot,1'
+  const { page, errors, press } = await openPlayground(
+    `part=7&servers=3&seed=1&t=1700&do=${actions}`,
+  )
+  await page.locator('.logs .entry', { hasText: 'add server 3' }).nth(3).waitFor()
+  await page.getByRole('button', { name: 'Add a server' }).dblclick()
+  await page.getByLabel('Operation', { exact: true }).selectOption('stale get at server')
+  await page.getByLabel('At server').selectOption('server 4')
+  await press('Send')
+  await page.locator('.responses', { hasText: 'stale get x at server 4' }).waitFor()
+  expect(await page.getByLabel('At server').locator('option').count()).toBe(5)
+  expect(errors).toEqual([])
+})
+
 pageTest('a client request shows its outcome', async () => {
   const { page, errors, press } = await openPlayground('part=4&servers=3&seed=1')
   await press('Time out now')
