@@ -216,7 +216,7 @@ pageTest('the playground fits one laptop screen or three phone screens', async (
 })
 
 pageTest('a read names its server, and a double click acts once', async () => {
-  const actions = '100,timeout,0;400,ask,put,x,1;700,snapshot,1;800,add;1500,snapshot,1'
+  const actions = '100,timeout,0;400,ask,put,x,1;700,snapshot,1;800,add'
   const { page, errors, press } = await openPlayground(
     `part=7&servers=3&seed=1&t=1700&do=${actions}`,
   )
