@@ -111,7 +111,7 @@ export function describeFault(
   const link = `the link from ${from} to ${to}`
   const sides = groups.filter((ids) => ids.length > 0)
   const verb = serverFaultVerb(kind)
-  if (verb !== null) return `${server} ${verb}`
+  if (verb !== null && !fault.over) return `${server} ${verb}`
   switch (kind) {
     case 'partition':
       return `the network was partitioned into ${sides.map((ids) => `{${ids.join(', ')}}`).join(' ')}`

@@ -35,7 +35,7 @@ interface FaultType {
   readonly weight: number
   readonly needs?: Capability
   readonly begin: (cluster: Cluster, target: FaultTarget) => unknown
-  readonly end: (cluster: Cluster, target: FaultTarget) => unknown
+  readonly end?: (cluster: Cluster, target: FaultTarget) => unknown
 }
 
 const FAULTS = {
@@ -109,14 +109,12 @@ const FAULTS = {
     description: 'force a snapshot',
     weight: 2,
     begin: (cluster, { server }) => cluster.admin.takeSnapshot(server),
-    end: () => {},
   },
   'hand over': {
     description: 'transfer leadership',
     weight: 2,
     needs: 'members',
     begin: (cluster, { server }) => void cluster.admin.transferLeadership(server),
-    end: () => {},
   },
   'add server': {
     description: 'add a server to the cluster',
@@ -127,7 +125,6 @@ const FAULTS = {
         cluster.ids.length < MAX_SERVERS && cluster.allIds.length < MAX_IDS
       if (hasCapacity) await cluster.add()
     },
-    end: () => {},
   },
   'remove server': {
     description: 'remove a server from the cluster',
@@ -138,7 +135,6 @@ const FAULTS = {
       // Not awaited: a removal can take long enough to delay the next fault.
       if (length > MIN_SERVERS) void cluster.admin.remove(server)
     },
-    end: () => {},
   },
   'no cable': {
     description: 'take the network interface of a server down',
@@ -312,11 +308,12 @@ export function withDescription(fault: ScheduledFault): object {
   return { description: FAULTS[fault.kind].description, ...fault }
 }
 
-/** Injects a fault. @returns a function that heals it. */
+/** Calls `onEffect` once the fault takes effect, if ever. @returns what heals it. */
 export async function injectFault(
   cluster: Cluster,
   scheduled: ScheduledFault,
-): Promise<() => Promise<void>> {
+  onEffect: () => void,
+): Promise<() => unknown> {
   const fault: FaultType = FAULTS[scheduled.kind]
   const leader = scheduled.fromLeader ? await cluster.admin.leader() : null
   const { ids } = cluster
@@ -330,10 +327,8 @@ export async function injectFault(
       ? serverAt(scheduled.server + 1)
       : serverAt(scheduled.peer)
   const target = { server, peer, delayMs, degree }
-  await fault.begin(cluster, target)
-  return async () => {
-    await fault.end(cluster, target)
-  }
+  await cluster.onFault.run(onEffect, () => fault.begin(cluster, target))
+  return () => fault.end?.(cluster, target)
 }
 
 function linksFrom({ links }: Cluster, server: number): DirectedLink[] {

@@ -41,6 +41,7 @@ export interface RoundOptions {
 
 export interface RoundResult {
   readonly number: number
+  /** Those that took effect. */
   readonly faults: readonly ScheduledFault[]
   /** The cluster's members at the end of the round. */
   readonly servers: readonly number[]
@@ -97,7 +98,7 @@ export async function runRound(options: RoundOptions): Promise<RoundResult> {
     const client = newClient(FIRST_CLIENT_ID + 1 + i, random)
     return runWorkload(client, { keys, random, options, signal })
   })
-  await runFaultSchedule(faults, {
+  const injected = await runFaultSchedule(faults, {
     ...options,
     signal: AbortSignal.any([options.signal, nextBug]),
   })
@@ -110,48 +111,47 @@ export async function runRound(options: RoundOptions): Promise<RoundResult> {
   await reader.close()
   const { rows } = history
   const parsedHistory = historyOfClients(rows)
-  const { ids: servers } = cluster
-  const checkResult = verifyHistory(parsedHistory)
   return {
     number,
-    faults,
-    servers,
+    faults: [...injected],
+    servers: cluster.ids,
     counts,
     rows,
     history: parsedHistory,
-    found: checkResult,
+    found: verifyHistory(parsedHistory),
     problem,
     ...divergence,
   }
 }
 
-function verifyHistory(history: History): HistoryCheckResult {
+export function verifyHistory(history: History): HistoryCheckResult {
   const limits = { deadline: performance.now() + CHECK_TIMEOUT_MS, maxSteps: MAX_STEPS }
   return checkLinearizability(history, { model: 'kv', split: true, limits })
 }
 
-/** Injects and heals faults on schedule. Some may still be active on return. */
+/** @returns the faults that took effect. Some may still be active, or be added later. */
 async function runFaultSchedule(
   faults: readonly ScheduledFault[],
   { cluster, ms, signal }: RoundOptions,
-): Promise<void> {
+): Promise<ReadonlySet<ScheduledFault>> {
   const startedAt = performance.now()
-  const healers = new Map<ScheduledFault, () => Promise<void>>()
+  const injected = new Set<ScheduledFault>()
+  const healers = new Map<ScheduledFault, () => unknown>()
+  const inject = async (fault: ScheduledFault) =>
+    healers.set(fault, await injectFault(cluster, fault, () => injected.add(fault)))
   const steps = faults.flatMap((fault) => [
-    {
-      atMs: fault.atMs,
-      act: async () => healers.set(fault, await injectFault(cluster, fault)),
-    },
+    { atMs: fault.atMs, act: () => inject(fault) },
     { atMs: fault.atMs + fault.forMs, act: async () => healers.get(fault)?.() },
   ])
   steps.sort((a, b) => a.atMs - b.atMs)
   for (const { atMs, act } of steps) {
     if (atMs >= ms) break
     await sleepUnlessAborted(startedAt + atMs - performance.now(), signal)
-    if (signal.aborted) return
+    if (signal.aborted) break
     await act()
   }
   await sleepUnlessAborted(startedAt + ms - performance.now(), signal)
+  return injected
 }
 
 interface Workload {
@@ -175,14 +175,8 @@ async function runWorkload(
       `${client.id}.${count} `,
     )
     const { consistency, startsAt, ...operation } = generated
-    const sendOptions = {
-      ...(consistency !== undefined && { consistency }),
-      ...(startsAt !== undefined && { startsAt }),
-    }
-    const { result } = await client.execute(
-      withLastSeenVersion(operation, lastVersions),
-      sendOptions,
-    )
+    const request = withLastSeenVersion(operation, lastVersions)
+    const { result } = await client.execute(request, { consistency, startsAt })
     if (result && typeof result.version === 'number')
       lastVersions.set(key, result.version)
     await sleepUnlessAborted(2 * random() * options.thinkTimeMs, signal)

@@ -14,6 +14,7 @@ import {
   printVerbatim,
 } from '../../base/cli/terminal/print.ts'
 import { unbroken } from '../../base/cli/terminal/wrap.ts'
+import { pluralize } from '../../base/testlog/plural.ts'
 import { checkPorts, type PortOptions, parsePort } from '../processes/port-options.ts'
 import { findServerProgram } from '../processes/program.ts'
 import type { MembershipView } from './membership.ts'
@@ -159,9 +160,8 @@ function printText(notice: ClusterNotice): void {
   }
   if (event === 'verdict') {
     const { round, verdict, done, unknown, faults } = notice
-    printLine(
-      `round ${round}: ${verdict}, ${done} done, ${unknown} unknown, ${faults} faults`,
-    )
+    const count = pluralize(Number(faults), 'fault')
+    printLine(`round ${round}: ${verdict}, ${done} done, ${unknown} unknown, ${count}`)
   }
   if (event === 'picture') printVerbatim(`history diagram: ${notice.picture}`)
   if (event === 'saved') printVerbatim(`saved in ${notice.folder}`)

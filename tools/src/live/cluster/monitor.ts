@@ -26,6 +26,7 @@ import { RotatingLog } from '../processes/rotating-log.ts'
 import type { ServerStatus } from '../processes/server-state.ts'
 import { latestMembership, type MembershipView, membershipState } from './membership.ts'
 import { Meter } from './meter.ts'
+import { OutsideWrites } from './outside-writes.ts'
 import type {
   ClusterView,
   ConsoleResponse,
@@ -68,6 +69,7 @@ const MAX_ROUNDS = 20
 export class ClusterMonitor {
   readonly cluster: Cluster
   readonly window: LogWindow
+  readonly outside: OutsideWrites
   private readonly options: MonitorOptions
   private readonly clients: PartClients
   private readonly log: RotatingLog
@@ -93,8 +95,9 @@ export class ClusterMonitor {
     const { program, servers, folder, ports = {}, onNotice } = options
     const clients = await loadClients(program)
     mkdirSync(folder, { recursive: true })
-    const window = new LogWindow(program.part, servers, WINDOW_EVENTS)
+    const window = new LogWindow(program.part, 0, WINDOW_EVENTS)
     const log = new RotatingLog(folder)
+    const outside = new OutsideWrites()
     const cluster = await Cluster.start({
       program,
       servers,
@@ -108,6 +111,7 @@ export class ClusterMonitor {
         const { server, role, term } = event
         if (event.event === 'role') onNotice({ event: 'role', server, role, term })
         if (event.event === 'fault') onNotice({ event: 'fault', text: event.msg })
+        if (event.event === 'apply') outside.noteApplied(event)
       },
       onUnexpectedExit: (server, exit, outputFile) =>
         onNotice({
@@ -118,12 +122,12 @@ export class ClusterMonitor {
         }),
       onBug: (bug) => onNotice({ event: 'exception', ...bug }),
     })
-    return new ClusterMonitor(options, { cluster, window, log, clients })
+    return new ClusterMonitor(options, { cluster, window, outside, log, clients })
   }
 
   private constructor(
     options: MonitorOptions,
-    deps: Pick<ClusterMonitor, 'cluster' | 'window'> & {
+    deps: Pick<ClusterMonitor, 'cluster' | 'window' | 'outside'> & {
       readonly log: RotatingLog
       readonly clients: PartClients
     },
@@ -131,6 +135,7 @@ export class ClusterMonitor {
     this.options = options
     this.cluster = deps.cluster
     this.window = deps.window
+    this.outside = deps.outside
     this.log = deps.log
     this.clients = deps.clients
     this.nextStream = randomStreams(options.seed)
@@ -173,14 +178,19 @@ export class ClusterMonitor {
     operation: KvOperation,
     startsAt: number | null,
   ): Promise<ConsoleResponse> {
-    const position = startsAt === null ? -1 : this.cluster.ids.indexOf(startsAt)
+    const { cluster } = this
+    const floor = Math.max(0, ...(await cluster.statuses()).map((s) => s.lastApplied))
+    const bounds = { floor, ceiling: Number.POSITIVE_INFINITY }
+    this.outside.bounds.set(this.history.rows.length, bounds)
+    const position = cluster.ids.indexOf(startsAt ?? -1)
     const sendOptions = position === -1 ? {} : { startsAt: position }
     const report = await this.consoleClient.execute(operation, sendOptions)
-    const response = {
-      outcome: report.outcome,
-      ms: report.ms,
-      text: describeResult(report),
-    }
+    // "Key not found" has no version, but a leader's log has all that it can reflect.
+    const statuses = report.result?.kind === 'absent' ? await cluster.statuses() : []
+    if (cluster.quorum(statuses).leader)
+      bounds.ceiling = Math.max(...statuses.map(({ log }) => log.last))
+    const { outcome, ms } = report
+    const response = { outcome, ms, text: describeResult(report) }
     const { op, key } = operation
     this.options.onNotice({ event: 'told', op, key, ...response })
     return response
@@ -216,7 +226,9 @@ export class ClusterMonitor {
   async save(): Promise<SavedRun> {
     if (this.window.total === 0) throw new UsageError('there are no events yet')
     const { cluster, log, history, options } = this
-    const saved = await saveRun(options.saveDir, { cluster, log, rows: history.rows })
+    cluster.flushLog()
+    const rows = this.outside.addTo(history.rows, this.consoleClient.sessions)
+    const saved = await saveRun(options.saveDir, { cluster, log, rows })
     options.onNotice({ event: 'saved', folder: saved.path })
     return saved
   }

@@ -42,11 +42,13 @@ const DEFAULT_HTTP_PORT = 8000
 interface SavedMembers {
   readonly first: readonly Member[]
   readonly joined: readonly Member[]
+  readonly removed?: readonly number[]
 }
 
 const SAVED_MEMBERS_FILE = 'servers.json'
 
 export class AddressBook {
+  readonly removed: Set<number>
   private readonly options: AddressOptions
   private readonly initialMembers: readonly Member[]
   private readonly members: Map<number, Member>
@@ -57,25 +59,20 @@ export class AddressBook {
   static async open(options: AddressOptions): Promise<AddressBook> {
     const ids = Array.from({ length: options.servers }, (_, id) => id)
     const saved = options.persistAddresses ? await loadSavedMembers(options) : null
-    const initialMembers = saved?.first ?? (await allocatePorts(options, ids))
-    return new AddressBook(options, {
-      first: initialMembers,
-      joined: saved?.joined ?? [],
-    })
+    const members = saved ?? { first: await allocatePorts(options, ids), joined: [] }
+    return new AddressBook(options, members)
   }
 
-  private constructor(
-    options: AddressOptions,
-    { first: initialMembers, joined }: SavedMembers,
-  ) {
+  private constructor(options: AddressOptions, saved: SavedMembers) {
     this.options = options
-    this.initialMembers = initialMembers
-    const members = [...initialMembers, ...joined]
-    this.members = new Map(members.map((member) => [member.id, member]))
-    this.lastId = members.at(-1)?.id ?? 0
+    this.initialMembers = saved.first
+    this.removed = new Set(saved.removed)
+    this.members = new Map([...saved.first, ...saved.joined].map((m) => [m.id, m]))
+    for (const id of this.removed) this.members.delete(id)
+    this.lastId = Math.max(...this.members.keys(), ...this.removed)
   }
 
-  /** Includes removed servers. */
+  /** Includes the servers that were removed in this run. */
   get ids(): readonly number[] {
     return [...this.members.keys()]
   }
@@ -94,6 +91,12 @@ export class AddressBook {
   /** Keeps `nextId` from returning IDs that were assigned by someone else. */
   reserveIds(ids: readonly number[]): void {
     this.lastId = Math.max(this.lastId, ...ids)
+  }
+
+  markRemoved(ids: readonly number[]): void {
+    if (ids.every((id) => this.removed.has(id))) return
+    for (const id of ids) this.removed.add(id)
+    this.save()
   }
 
   /** Finds ports for a server that is about to join. */
@@ -123,7 +126,7 @@ export class AddressBook {
     )
     writeFileSync(
       join(options.folder, SAVED_MEMBERS_FILE),
-      toVersionedJson({ first: initialMembers, joined }),
+      toVersionedJson({ first: initialMembers, joined, removed: [...this.removed] }),
     )
   }
 }

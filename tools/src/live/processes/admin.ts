@@ -57,30 +57,23 @@ export class ClusterAdmin {
 
   /** Asks the leader to remove a server. @returns an error message, or null. */
   async remove(id: number): Promise<string | null> {
-    const { cluster } = this
-    cluster.logFault(`remove server ${id}`, {
-      kind: 'remove-server',
-      peer: id,
-      over: true,
-    })
+    const wasMember = (await this.members())?.includes(id)
     const error = await this.sendToLeader({ method: 'DELETE', path: `/members/${id}` })
-    if (error === null) cluster.markRemoved([id])
-    return error
+    if (error !== null) return error
+    const fault = { kind: 'remove-server', peer: id, over: true } as const
+    if (wasMember !== false) this.cluster.logFault(`removed server ${id}`, fault)
+    this.cluster.markRemoved([id])
+    return null
   }
 
-  /**
-   * @param to null for any server that is caught up.
-   * @returns an error message, or null.
-   */
-  async transferLeadership(to: number | null): Promise<string | null> {
-    const target = to === null ? 'another server' : `server ${to}`
-    this.cluster.logFault(`transfer leadership to ${target}`, {
-      kind: 'transfer',
-      ...(to !== null && { peer: to }),
-      over: true,
-    })
-    const body = to === null ? {} : { to }
-    return this.sendToLeader({ method: 'POST', path: '/transfer', body })
+  /** @returns an error message, or null. */
+  async transferLeadership(to: number): Promise<string | null> {
+    if ((await this.leader()) === to) return null
+    const request = { method: 'POST', path: '/transfer', body: { to } } as const
+    const error = await this.sendToLeader(request)
+    const fault = { kind: 'transfer', peer: to, over: true } as const
+    if (error === null) this.cluster.logFault(`made server ${to} the leader`, fault)
+    return error
   }
 
   private async sendToLeader(request: AdminRequest): Promise<string | null> {

@@ -2,6 +2,7 @@
  * Runs a part's servers as processes and merges their test logs into one. Call `close()`
  * when you're done; if this process dies instead, the servers die with it.
  */
+import { AsyncLocalStorage } from 'node:async_hooks'
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { basePartName } from '../../base/parts/find.ts'
@@ -57,8 +58,9 @@ export class Cluster implements ClusterHandle {
   readonly faults = new FaultInjector(this)
   /** The text of the clients' latest bug, and of each server's since it last started. */
   readonly bugs = new Map<number | null, string>()
+  /** Holds a function to call if the work in progress logs a fault. */
+  readonly onFault = new AsyncLocalStorage<() => void>()
   private readonly addressBook: AddressBook
-  private readonly removedIds = new Set<number>()
   private readonly options: ClusterOptions
   private readonly incarnations = new Map<number, Incarnation>()
   private readonly processStates = new Map<number, ProcessState>()
@@ -178,7 +180,6 @@ export class Cluster implements ClusterHandle {
   async kill(id: number): Promise<void> {
     const incarnation = this.incarnations.get(id)
     if (!incarnation || this.hasExited(id)) return
-    this.faults.endBlock(id)
     this.logFault(`kill -9 server ${id}`, { kind: 'crash', peer: id })
     incarnation.kill()
     await incarnation.exited
@@ -204,7 +205,7 @@ export class Cluster implements ClusterHandle {
     this.namespaces?.add(id)
     await this.addressBook.allocate(id)
     await this.prepareServer(id)
-    this.logFault(`add server ${id}`, { kind: 'add-server', peer: id, over: true })
+    this.logFault(`start new server ${id}`, { kind: 'add-server', peer: id, over: true })
     this.launch(id)
     return id
   }
@@ -215,6 +216,7 @@ export class Cluster implements ClusterHandle {
     const status = await fetchStatus(this.address(id))
     if (!status) return null
     const { members, removed = [], commitIndex, log } = status
+    if (status.blocked) this.faults.confirmBlock(id)
     // Until it commits, a removal can be undone.
     if (commitIndex === log.last) this.markRemoved(removed)
     this.addressBook.reserveIds([...members.map((member) => member.id), ...removed])
@@ -254,6 +256,7 @@ export class Cluster implements ClusterHandle {
 
   logFault(msg: string, fault: Fault): void {
     this.log({ event: 'fault', msg, fault })
+    if (fault.kind !== 'removed') this.onFault.getStore()?.()
   }
 
   /** Aborts the next time that a learner's code throws. Its reason is the bug's text. */
@@ -272,8 +275,8 @@ export class Cluster implements ClusterHandle {
 
   /** A removed server counts as gone once its process has exited. */
   markRemoved(ids: readonly number[]): void {
-    for (const id of ids) this.removedIds.add(id)
-    for (const id of this.removedIds) {
+    this.addressBook.markRemoved(ids)
+    for (const id of this.addressBook.removed) {
       if (!this.lastExits.has(id) || this.processState(id) !== 'down') continue
       this.processStates.set(id, 'removed')
       const text = `server ${id} was removed and has exited (${this.lastExit(id)})`
@@ -309,7 +312,9 @@ export class Cluster implements ClusterHandle {
   private async launchAll(): Promise<void> {
     const { part, ids } = this
     const message = `${ids.length} servers of ${part}, one process each`
-    this.log({ event: 'test-start', msg: message, part, servers: ids.length })
+    // A count would stand for the IDs from 0 up, some of which may have been removed.
+    const count = this.addressBook.removed.size === 0 && { servers: ids.length }
+    this.log({ event: 'test-start', msg: message, part, ...count })
     for (const id of ids) await this.prepareServer(id)
     for (const id of ids) this.launch(id)
   }
@@ -342,9 +347,10 @@ export class Cluster implements ClusterHandle {
     this.lastExits.set(id, exitReason)
     if (this.incarnations.get(id) === incarnation) this.processStates.set(id, 'down')
     if (this.closeController.signal.aborted) return
-    this.faults.endBlock(id)
+    const end = { kind: 'disconnect', over: true, label: 'isolation ends' } as const
+    this.faults.endBlock(id, `server ${id}'s isolation ended with its process`, end)
     this.markRemoved([])
-    if (incarnation.isKilled || this.removedIds.has(id)) return
+    if (incarnation.isKilled || this.addressBook.removed.has(id)) return
     if (code === EXIT_WRITE_FAILED && this.faults.wasDiskRecentlyFull(id)) {
       const text = `server ${id} exited because its disk is full`
       this.logFault(text, { kind: 'crash', peer: id })
@@ -355,7 +361,7 @@ export class Cluster implements ClusterHandle {
     const statuses = await this.statuses()
     if (code === 0 && statuses.some(({ removed }) => removed?.includes(id)))
       this.markRemoved([id])
-    if (this.removedIds.has(id)) return
+    if (this.addressBook.removed.has(id)) return
     const text = `server ${id} exited unexpectedly (${exitReason})`
     this.logFault(text, { kind: 'crash', peer: id })
     this.options.onUnexpectedExit(id, exitStatus, this.outputFile(id))

@@ -1,5 +1,6 @@
 /** Injects and heals network and disk faults, and records each in the test log. */
 import { setTimeout as sleep } from 'node:timers/promises'
+import type { Fault } from '../../base/testlog/event.ts'
 import type { ClusterHandle } from './cluster-handle.ts'
 import type { Namespaces } from './namespaces.ts'
 import type { DirectedLink } from './network.ts'
@@ -11,7 +12,8 @@ const EXIT_GRACE_MS = 3_000
 
 export class FaultInjector {
   private readonly cluster: ClusterHandle
-  private readonly blockedIds = new Set<number>()
+  /** The servers that were told to isolate themselves, and whether each confirmed it. */
+  private readonly blocks = new Map<number, boolean>()
   /** Until when each server may exit because of a full disk. Infinite while it's full. */
   private readonly mayExitUntil = new Map<number, number>()
 
@@ -20,32 +22,38 @@ export class FaultInjector {
   }
 
   isBlocked(id: number): boolean {
-    return this.blockedIds.has(id)
+    return this.blocks.get(id) === true
   }
 
   /** Tells a server to isolate itself from its peers. @returns whether it responded. */
   async block(id: number): Promise<boolean> {
-    const { cluster } = this
-    if (this.blockedIds.has(id)) return true
-    if (cluster.processState(id) === 'down') return false
+    if (this.isBlocked(id)) return true
+    if (this.cluster.processState(id) === 'down') return false
     // Record it first: even if the response is lost, the server may need unblocking.
-    this.blockedIds.add(id)
-    cluster.logFault(`isolate server ${id}`, { kind: 'disconnect', peer: id })
-    return (await fetchText(cluster.address(id), 'POST', '/block')) !== null
+    this.blocks.set(id, false)
+    const response = await fetchText(this.cluster.address(id), 'POST', '/block')
+    if (response !== null) this.confirmBlock(id)
+    return this.isBlocked(id)
+  }
+
+  confirmBlock(id: number): void {
+    if (this.blocks.get(id) !== false) return
+    this.blocks.set(id, true)
+    this.cluster.logFault(`isolate server ${id}`, { kind: 'disconnect', peer: id })
   }
 
   async unblock(id: number): Promise<boolean> {
-    if (!this.blockedIds.has(id)) return true
+    if (!this.blocks.has(id)) return true
     if ((await fetchText(this.cluster.address(id), 'POST', '/unblock')) === null)
       return false
-    this.endBlock(id)
+    this.endBlock(id, `reconnect server ${id}`, { kind: 'reconnect' })
     return true
   }
 
   /** Logs the end of a block, if any. It lives in the server's memory, so an exit ends it. */
-  endBlock(id: number): void {
-    if (!this.blockedIds.delete(id)) return
-    this.cluster.logFault(`reconnect server ${id}`, { kind: 'reconnect', peer: id })
+  endBlock(id: number, msg: string, fault: Fault): void {
+    if (this.isBlocked(id)) this.cluster.logFault(msg, { ...fault, peer: id })
+    this.blocks.delete(id)
   }
 
   /** Cuts one direction only. */

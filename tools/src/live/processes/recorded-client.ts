@@ -20,9 +20,9 @@ export interface KvOperation {
 }
 
 export interface SendOptions {
-  readonly consistency?: string
+  readonly consistency?: string | undefined
   /** The position of the server to try first, instead of the leader. */
-  readonly startsAt?: number
+  readonly startsAt?: number | undefined
 }
 
 /** What the client knows once an operation has finished. */
@@ -43,6 +43,7 @@ interface Client {
 }
 
 interface Transport {
+  send(server: string, request: { session?: number[] }, options: object): unknown
   close(): Promise<void>
 }
 
@@ -112,15 +113,22 @@ export interface RecordedClientOptions {
 /** An HTTP client that records its operations in the history and the test log. */
 export class RecordedClient {
   readonly id: number
+  /** The IDs that its writes carry into the servers' logs. */
+  readonly sessions = new Set<unknown>()
   private readonly options: RecordedClientOptions
   private readonly transport: Transport
-  private readonly defaultClient: Client
+  /** By the servers' addresses, since all those that a client knows may leave. */
+  private readonly defaultClients = new Map<string, Client>()
 
   constructor(options: RecordedClientOptions) {
     this.id = options.id
     this.options = options
     this.transport = new options.clients.transport.HttpTransport()
-    this.defaultClient = this.clientStartingAt(0)
+    const send = this.transport.send.bind(this.transport)
+    this.transport.send = (server, request, sendOptions) => {
+      if (request.session) this.sessions.add(request.session[0])
+      return send(server, request, sendOptions)
+    }
   }
 
   async execute(
@@ -129,8 +137,10 @@ export class RecordedClient {
   ): Promise<OperationReport> {
     const { id, clients, history, cluster, onComplete } = this.options
     const { consistency, startsAt } = sendOptions
-    const client =
-      startsAt === undefined ? this.defaultClient : this.clientStartingAt(startsAt)
+    const servers = `${cluster.addresses}`
+    const usual = this.defaultClients.get(servers) ?? this.clientStartingAt(0)
+    this.defaultClients.set(servers, usual)
+    const client = startsAt === undefined ? usual : this.clientStartingAt(startsAt)
     const request = clients.recorder.toRequestFields(operation)
     cluster.log({
       event: 'invoke',
@@ -140,9 +150,7 @@ export class RecordedClient {
     })
     const startedAt = performance.now()
     const recordOutcome = history.invoke(id, startedAt, request)
-    const report = await this.attempt(client, operation, {
-      ...(consistency && { consistency }),
-    })
+    const report = await this.attempt(client, operation, { consistency })
     const { outcome, result } = report
     const response = result ? clients.recorder.toResponseFields(result, request) : {}
     recordOutcome(HISTORY_TYPES[outcome], performance.now(), response)

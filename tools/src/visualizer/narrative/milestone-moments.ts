@@ -114,7 +114,7 @@ function addFault(
     const describe = (all: readonly Link[]) =>
       `${describeLinks(timeline, all)} ${all.length > 1 ? 'were' : 'was'} ${verb}`
     moments.group(kind, 'fault', row, 'instant', describe).push([from, to])
-  } else if (lane !== NONE && serverFaultVerb(kind) !== null) {
+  } else if (lane !== NONE && !fault.over && serverFaultVerb(kind) !== null) {
     const describe = (lanes: readonly number[]) =>
       `${serverNames(timeline, lanes)} ${serverFaultVerb(kind, new Set(lanes).size)}`
     moments.group(kind, 'fault', row, 'instant', describe).push(lane)

@@ -165,7 +165,7 @@ test('membership changes survive a restart with the same --data', async () => {
   await expect
     .poll(() => restarted.events, LONG_WAIT)
     .toContainEqual(membersEvent([1, 2, 3]))
-  await expect.poll(() => restarted.events, LONG_WAIT).toContainEqual(exitEvent)
+  expect(restarted.ready.servers.map(({ id }) => id)).toEqual([1, 2, 3])
 })
 
 test('--chaos injects faults until Ctrl-C', async () => {
