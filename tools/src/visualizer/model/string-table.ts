@@ -59,7 +59,7 @@ export class PackedStrings {
     return this.searchText.slice(this.starts[index], this.starts[index + 1])
   }
 
-  /** A 1 for each string that contains `text`; ASCII letters match in any case. */
+  /** A 1 for each string that contains `text`, in any case. */
   find(text: string): Uint8Array {
     const found = new Uint8Array(this.lengths.length)
     this.searchText ??= toSearchable(this.bytes)
@@ -71,12 +71,23 @@ export class PackedStrings {
 /** Preserves a leading byte-order mark, which is part of the logged text. */
 export const utf8 = new TextDecoder('utf-8', { ignoreBOM: true })
 
-/** Decodes each byte as one character. The exact mapping doesn't matter here. */
+/** Decodes each byte as one character. */
 const latin1 = new TextDecoder('latin1')
+
+/** The UTF-8 of a character from the Latin, Greek, Cyrillic or Armenian blocks. */
+const LETTER = /[\xc3-\xd5].|\xe1../g
 
 /** Lowercases with one character per byte, so string offsets equal byte offsets. */
 export function toSearchable(bytes: Uint8Array): string {
-  return latin1.decode(bytes).toLowerCase()
+  const lowercased: Record<string, string> = {}
+  const lower = (letter: string, at: number): string => {
+    if (lowercased[letter]) return lowercased[letter]
+    const text = utf8.decode(bytes.subarray(at, at + letter.length)).toLowerCase()
+    const encoded = latin1.decode(new TextEncoder().encode(text))
+    lowercased[letter] = encoded.length === letter.length ? encoded : letter
+    return lowercased[letter]
+  }
+  return latin1.decode(bytes).replace(LETTER, lower).toLowerCase()
 }
 
 export function searchable(text: string): string {

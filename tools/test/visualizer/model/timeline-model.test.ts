@@ -471,6 +471,22 @@ describe('filters', () => {
     expect(await search(page, text)).toEqual(rows)
   })
 
+  test.each([
+    ['ünï', [1, 1, 0, 0]],
+    ['ÜNÏ', [1, 1, 0, 0]],
+    ['ключ', [0, 0, 1, 0]],
+    ['VIỆT', [0, 0, 0, 1]],
+    // This letter is longer in lowercase, which must not shift what follows it.
+    ['İ ün', [1, 0, 0, 0]],
+    ['ì', [0, 0, 0, 0]],
+  ])('the search for %s ignores case beyond ASCII', (text, found) => {
+    const strings = ['İ Ünï', 'ünï', '→ КЛЮЧ', 'Việt'].map((each) => Buffer.from(each))
+    const lengths = strings.map(({ length }) => length)
+    expect([...new PackedStrings(Buffer.concat(strings), lengths).find(text)]).toEqual(
+      found,
+    )
+  })
+
   test('a match cannot span two strings', () => {
     const texts = new PackedStrings(new TextEncoder().encode('abcabcxab'), [3, 3, 3])
     expect([...texts.find('ab')]).toEqual([1, 1, 1])

@@ -20,7 +20,7 @@ interface Opening {
   readonly continuations: readonly string[]
 }
 
-/** A 1 for each row that shows this text; ASCII letters match in any case. */
+/** A 1 for each row that shows this text, in any case. */
 export function findShownText(timeline: Timeline, text: string): Uint8Array {
   const found = timeline.find(text)
   findInSentences(timeline, text, found)
