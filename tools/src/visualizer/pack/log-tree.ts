@@ -21,7 +21,8 @@ const EMPTY_LOG = 0
  * Stores every server's log at every point in time as one tree. A node is an entry, its
  * parent is the preceding entry, and a log is the path from a node to the root.
  * Appending moves to a child and truncating moves to an ancestor, so any log state is a
- * single node number. By Log Matching, servers with the same entries share a node.
+ * single node number. By Log Matching, servers with the same entries share a node, even
+ * if we missed some of their earlier entries. A path skips those that nobody has logged.
  */
 export class LogTree {
   /** The cluster of the line being read. Another has other entries at the same positions. */
@@ -38,10 +39,10 @@ export class LogTree {
   private readonly laterChildren = new Map<string, number>()
   /** The member IDs of each configuration entry, keyed by node. */
   private readonly members = new Map<number, readonly number[]>()
-  /**
-   * Nodes keyed by index and term, which by Log Matching determine all earlier entries.
-   */
+  /** Keyed by index and term, which by Log Matching determine all earlier entries. */
   private readonly nodesByEntry = new Map<string, number>()
+  /** The latest other node with the same key, which only buggy code produces. */
+  private readonly rivals = new Map<string, number>()
 
   constructor() {
     this.addNode(-1, 0, 0, '', 'unknown')
@@ -49,11 +50,10 @@ export class LogTree {
 
   /** Appends entries to the log at `head`, replacing any from their first index on. */
   append(head: number, entries: readonly LoggedEntry[]): number {
-    const [first] = entries
-    if (!first) return head
-    let node = this.before(head, first.index)
+    let node = head
     for (const entry of entries) {
       const { index, term, command } = entry
+      node = this.before(node, index)
       const ids = entryMembers(entry)
       if (ids) node = this.ensureConfiguration(node, entry, ids)
       else {
@@ -71,7 +71,10 @@ export class LogTree {
     ids: readonly number[],
   ): number {
     const before = this.membersAt(parent)
-    const text = describeMembers(ids, before)
+    // The text depends on the earlier entries, which only some servers may have logged.
+    const known = this.nodesByEntry.get(this.entryKey(index, term)) ?? EMPTY_LOG
+    const isSame = this.members.get(known)?.join() === ids.join()
+    const text = isSame ? this.commands.at(known) : describeMembers(ids, before)
     const node = this.ensureChild(parent, index, term, text, 'configuration')
     if (this.members.has(node)) return node
     this.members.set(node, ids)
@@ -101,12 +104,10 @@ export class LogTree {
     return this.members.get(node)
   }
 
-  /** The log ending at this entry, for a server that received it through a snapshot. */
+  /** The log ending at this entry, for a server that didn't log how it got there. */
   endingWith(index: number, term: number): number {
     const existing = this.nodesByEntry.get(this.entryKey(index, term))
-    return (
-      existing ?? this.ensureChild(EMPTY_LOG, index, term, 'in a snapshot', 'unknown')
-    )
+    return existing ?? this.addNode(EMPTY_LOG, index, term, 'not logged', 'unknown')
   }
 
   /** Whether a log ends with this entry. */
@@ -140,21 +141,34 @@ export class LogTree {
     const first = this.firstChildren.at(parent)
     // Clusters begin with entries that read the same, but they share no log.
     const isShared = this.cluster === '' || parent !== EMPTY_LOG
+    const isFirst = isShared && first !== EMPTY_LOG && this.endsWith(first, index, term)
+    if (isFirst && this.commands.at(first) === command) return first
+    const entry = this.entryKey(index, term)
+    for (const known of [this.nodesByEntry.get(entry), this.rivals.get(entry)])
+      if (known && this.merge(known, parent, command, kind)) return known
     if (isShared && first === EMPTY_LOG) {
       this.firstChildren.set(parent, this.parents.length)
       return this.addNode(parent, index, term, command, kind)
     }
-    if (
-      isShared &&
-      this.endsWith(first, index, term) &&
-      this.commands.at(first) === command
-    )
-      return first
-    const key = `${parent} ${this.entryKey(index, term)} ${command}`
+    const key = `${parent} ${entry} ${command}`
     const node =
       this.laterChildren.get(key) ?? this.addNode(parent, index, term, command, kind)
     this.laterChildren.set(key, node)
     return node
+  }
+
+  /** Completes a node with another copy of its entry. @returns false if they conflict. */
+  private merge(node: number, parent: number, text: string, kind: EntryKind): boolean {
+    const oldParent = this.parents.at(node)
+    const [oldIndex, newIndex] = [this.indexOf(oldParent), this.indexOf(parent)]
+    const hasGap = Math.min(oldIndex, newIndex) < this.indexOf(node) - 1
+    if (parent !== oldParent && !hasGap) return false
+    if (ENTRY_KINDS[this.kinds.at(node)] === 'unknown') {
+      this.kinds.set(node, ENTRY_KINDS.indexOf(kind))
+      this.commands.numbers.set(node, this.commands.texts.add(text))
+    } else if (this.commands.at(node) !== text) return false
+    if (newIndex > oldIndex) this.parents.set(node, parent)
+    return true
   }
 
   private addNode(
@@ -172,7 +186,8 @@ export class LogTree {
     this.kinds.push(ENTRY_KINDS.indexOf(kind))
     this.commands.push(command)
     const key = this.entryKey(index, term)
-    if (!this.nodesByEntry.has(key)) this.nodesByEntry.set(key, node)
+    const nodes = this.nodesByEntry.has(key) ? this.rivals : this.nodesByEntry
+    nodes.set(key, node)
     return node
   }
 }

@@ -77,14 +77,14 @@ export class Servers {
     if (this.source === 'cluster') forgetOutdated(server, event)
     const { event: kind, role, term } = event
     const state = stateToShow(event)
-    this.logs.cluster = (state ?? server.state).clusterId ?? ''
+    this.logs.cluster = (state ?? server.state).clusterId ?? `${server.instance ?? ''}`
     if (role && role !== ROLES[server.role]) {
       server.role = ROLES.indexOf(role)
       if (role === 'Leader') this.leaderChanges += 1
     }
     if (term !== undefined) server.term = Math.min(term, MAX_INT32)
     this.terms = Math.max(this.terms, server.term)
-    if (server.isCrashed && state && kind !== 'role') {
+    if (server.isCrashed && state && (kind !== 'role' || role !== 'Dead')) {
       // What it recovers replaces our idea of what was on its disk.
       server.isCrashed = false
       server.disk = 0
@@ -106,6 +106,7 @@ export class Servers {
     if (kind === 'note' && event.faultyStart)
       this.faultyStarts.push({ ...event.faultyStart, row })
     // After a restart, a process logs where its log ends, but not its entries.
+    if (state && server.log === 0) server.disk = this.logFromLastEntry(server)
     const isUnknown = kind === 'snapshot' || (state && server.log === 0)
     if (isUnknown) this.setLog(row, server, this.logFromLastEntry(server))
     if (state) this.updateDisk(server, event)
@@ -113,8 +114,10 @@ export class Servers {
 
   addFault(row: number, { kind, peer = -1 }: NonNullable<RunEvent['fault']>): void {
     if (kind === 'removed') this.nonMembers.remove(row, peer)
-    const server = kind === 'crash' ? this.byId.get(peer) : undefined
-    if (!server) return
+    const server = this.byId.get(peer)
+    // A killed process can log a last line, which must not pass for its recovery.
+    if (server && kind === 'restart') server.isCrashed ||= this.source !== 'go'
+    if (!server || kind !== 'crash') return
     server.role = DEAD
     server.state = {}
     // The Go original saves its log after every change, and doesn't print it at a restart.

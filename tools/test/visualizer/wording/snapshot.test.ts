@@ -31,7 +31,7 @@ test('after installing a snapshot, a follower’s log matches the leader’s', a
   expect(timeline.snapshot(laneOf(1), 5).log).toBe(timeline.snapshot(laneOf(0), 5).log)
 })
 
-test('an entry that appears in no log is labeled as being in a snapshot', async () => {
+test('an entry that appears in no log is labeled as not logged', async () => {
   const timeline = await timelineOf(start, installEvent, {
     event: 'append',
     server: 1,
@@ -39,7 +39,7 @@ test('an entry that appears in no log is labeled as being in a snapshot', async 
   })
   const { log } = timeline.snapshot(timeline.laneOfServer(1), 2)
   const [before, last] = timeline.logs.entries(log, 3, 4)
-  expect(before).toMatchObject({ index: 3, term: 1, command: 'in a snapshot' })
+  expect(before).toMatchObject({ index: 3, term: 1, command: 'not logged' })
   expect(last).toMatchObject({ index: 4, command: '4' })
 })
 
