@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { isUsersFile } from './page-file.ts'
+import { isTaken } from './page-file.ts'
 
 const MAX_NAME_LENGTH = 100
 
@@ -19,7 +19,7 @@ export function slugify(text: string): string {
   return RESERVED_NAME.test(slug) ? `test-${slug}` : slug
 }
 
-/** Hands out unique page file names within a directory, avoiding the user's own files. */
+/** Hands out page file names that replace no user's file, and no other test's page. */
 export class FileNames {
   private readonly directory: string
   private readonly usedNames = new Set<string>()
@@ -31,19 +31,19 @@ export class FileNames {
   }
 
   take(test: string, suffix: string | undefined): string {
-    return this.takeFree(suffix ? `${slugify(test)}-${slugify(suffix)}` : slugify(test))
+    return this.takeFree(slugify(test) + (suffix ? `-${slugify(suffix)}` : ''), test)
   }
 
   takeIndex(): string {
     return this.takeFree('index')
   }
 
-  private takeFree(base: string): string {
+  private takeFree(base: string, test?: string): string {
     let count = this.nextNumber.get(base) ?? 1
     let name = count === 1 ? base : `${base}-${count}`
     while (
       this.usedNames.has(name) ||
-      isUsersFile(join(this.directory, `${name}.html`))
+      isTaken(join(this.directory, `${name}.html`), test)
     ) {
       count += 1
       name = `${base}-${count}`

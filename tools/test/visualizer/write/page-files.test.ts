@@ -7,7 +7,7 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { seeded } from '../../../src/sim/harness/seeded.ts'
 import { runHere } from '../../support/run-here.ts'
 import { tempFolder } from '../../support/temp-folder.ts'
-import { logOf, pageOf } from '../logs.ts'
+import { logOf, pageOf, readPage, write } from '../logs.ts'
 
 const HISTORY = [
   { type: 'invoke', process: 0, f: 'read' },
@@ -217,4 +217,29 @@ describe("a server log's unused fields", () => {
     const { lines } = await storedOf(`${LINE}\n${JSON.stringify({ ...crash, pin: 1 })}`)
     expect(JSON.parse(lines.split('\n')[1] ?? '')).toEqual(crash)
   })
+})
+
+test('tests with similar names keep their own pages, run after run', async () => {
+  const long = 'x'.repeat(100)
+  const names = [
+    'выборы',
+    '选举',
+    '选举 (2)',
+    'a < b',
+    'a > b',
+    'A & b',
+    long,
+    `${long}y`,
+  ]
+  const outDir = tempFolder()
+  const files = new Map<string, string>()
+  for (const test of [...names, ...names.toReversed()]) {
+    const { pages } = await write(logOf({ test }), { outDir })
+    const file = pages[0]?.file ?? ''
+    expect(file).toBe(files.get(test) ?? file)
+    files.set(test, file)
+  }
+  for (const [test, file] of files)
+    expect((await readPage(file)).timeline.header.test).toBe(test)
+  expect(files.get('a < b')).toBe(join(outDir, 'a-b.html'))
 })
