@@ -35,6 +35,8 @@ const TERM_WIDTH = 4
 export const STEP_COLUMN = TIME_WIDTH + SOURCE_WIDTH + ROLE_WIDTH + 6
 /** Unless all details are wanted, these keep a step to about three rows of 80 columns. */
 const MAX_STEP_LENGTH = { code: 100, values: 60 }
+/** What is left of 120 columns for a message and its details. */
+const MAX_TEXT = 81
 
 /**
  * Formats a test log line for the terminal: the time in ms, the server, its role and
@@ -69,9 +71,10 @@ export function prettyLine(line: TestLogLine, options: PrettyOptions = {}): stri
     MAX_STEP_LENGTH.values,
   )
   const requestText = describeMatchedRequest(line, request)
-  const details = toSafeLine(
-    requestText ? `${fields} (${requestText})`.trimStart() : fields,
-  )
+  const full = `${fields} (${requestText})`.trimStart()
+  // A reply to the latest request on its link is clear enough without it.
+  const isCut = before && !request?.ageMs && text.trim().length + full.length > MAX_TEXT
+  const details = toSafeLine(requestText && !isCut ? full : fields)
   return [
     colorize('dim', time),
     source,

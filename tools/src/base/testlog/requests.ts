@@ -71,7 +71,7 @@ export class RequestIndex {
 
 /**
  * Such as "for entries 4–5 after 3@t1, sent 80 ms ago". Empty for the latest request, if
- * that holds nothing but the term that the reply's own fields show.
+ * that holds nothing but the term or the method that the reply shows.
  */
 export function describeMatchedRequest(
   { rpc }: TestLogLine,
@@ -80,7 +80,7 @@ export function describeMatchedRequest(
   if (!request) return ''
   const { name, prevLogIndex, prevLogTerm, ageMs } = request
   const isSameTerm = request.term !== undefined && request.term === rpc?.args.term
-  if (isSameTerm && ageMs === undefined) return ''
+  if (!ageMs && (isSameTerm || name === rpc?.method.toLowerCase())) return ''
   const after = prevLogIndex ? ` after ${formatPosition(prevLogIndex, prevLogTerm)}` : ''
   return `for ${name}${after}${ageMs === undefined ? '' : `, sent ${ageMs} ms ago`}`
 }

@@ -1,8 +1,9 @@
 import { stripVTControlCharacters } from 'node:util'
 import { expect, test } from 'vitest'
 import { supportsColor } from '../../../src/base/cli/terminal/print.ts'
-import type { TestLogLine } from '../../../src/base/testlog/event.ts'
+import type { Rpc, TestLogLine } from '../../../src/base/testlog/event.ts'
 import { prettyLine } from '../../../src/base/testlog/pretty.ts'
+import type { MatchedRequest } from '../../../src/base/testlog/requests.ts'
 import { LogPrinter } from '../../../src/course/dotest/output/log-printer.ts'
 import { captureOutput } from '../../support/capture-output.ts'
 
@@ -134,4 +135,20 @@ test('a reply names its request', () => {
   printer.add(JSON.stringify({ ...LINE, ...request }))
   printer.add(JSON.stringify({ ...LINE, event: 'receive', rpc }))
   expect(output()).toContain('success=true (for entries 4–5 after 3@t1)')
+})
+
+test('a reply leaves out its latest request if that is no news, or has no room', () => {
+  const format = (method: string, args: object, request: MatchedRequest) => {
+    const rpc = { id: '1', method, kind: 'reply', from: 2, to: 1, args } as Rpc
+    const msg = `receives ${method} reply from 2`
+    return prettyLine({ ...LINE, event: 'receive', msg, rpc }, { before: {}, request })
+  }
+  const heartbeat = { name: 'heartbeat', prevLogIndex: 3, prevLogTerm: 1 }
+  const rejection = { success: false, conflictTerm: 0, conflictIndex: 1 }
+  expect(format('Register', {}, { name: 'register' })).not.toContain('(for')
+  expect(format('AppendEntries', { success: true }, heartbeat)).toContain('(for')
+  expect(format('AppendEntries', rejection, heartbeat)).toMatch(/conflictIndex=1$/)
+  expect(format('AppendEntries', rejection, { ...heartbeat, ageMs: 80 })).toContain(
+    'sent 80 ms ago',
+  )
 })
