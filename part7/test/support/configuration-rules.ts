@@ -47,6 +47,7 @@ const majoritiesOverlap: Invariant = {
   text: 'any quorum of a configuration overlaps any quorum of the next one',
   section: '6; thesis 4.1',
   ofLogs: true,
+  needs: 'members',
   watch: () => ({
     added({ id, now }, index, entry) {
       const next = configurationOf(entry)
@@ -81,6 +82,7 @@ const oneChangeAtATime: Invariant = {
   text: 'a leader’s log has at most one uncommitted configuration',
   section: '6; thesis 4.1',
   ofLogs: true,
+  needs: 'members',
   watch: () => ({
     added({ id, now }, index, entry) {
       if (now.role !== 'Leader' || !configurationOf(entry)) return
@@ -99,6 +101,7 @@ const ownTermFirst: Invariant = {
   text: 'a leader commits an entry of its term before a membership change',
   section: 'thesis 4.1, as corrected in 2015',
   ofLogs: true,
+  needs: 'members',
   watch: () => ({
     added({ id, now }, index, entry) {
       const { commitIndex, role, term } = now

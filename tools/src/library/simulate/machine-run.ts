@@ -139,7 +139,7 @@ export class MachineRun {
         replay,
         checked,
       })
-      logEnd = () => logTestEnd(logger, clock.now(), { message }, fields)
+      logEnd = () => logTestEnd(logger, clock.now(), { message }, { ...fields, checked })
       return logger
     })
     logEnd()

@@ -64,6 +64,7 @@ export class TestRun {
   private violation: InvariantViolation | null = null
   /** The invariants that have passed `check`. */
   private readonly checked = new Set<string>()
+  private watched: readonly string[] = []
 
   /**
    * @param options.isScripted the test plays the server's peers, as a rule test does.
@@ -104,6 +105,7 @@ export class TestRun {
    */
   start(clock: Pick<Clock, 'now'>, checked?: readonly string[]): Logger {
     this.clock = clock
+    this.watched = checked ?? []
     this.startedAt = clock.now()
     if (logDestination) {
       this.logName = claimLogName(this.testName)
@@ -162,7 +164,7 @@ export class TestRun {
       ...main?.fields,
       evidence: evidenceOf(main?.error),
       history,
-      ...(this.checked.size > 0 && { checked: [...this.checked] }),
+      checked: [...this.watched, ...this.checked],
       ...(others.length > 0 && { others: others.map(({ fields }) => fields) }),
       isSkipped: attempt?.test.result?.state === 'skip',
     })

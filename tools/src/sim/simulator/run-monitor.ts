@@ -38,6 +38,8 @@ export class RunMonitor {
 
   private readonly servers: readonly ServerNode[]
   private readonly invariants: readonly Invariant[]
+  private readonly options: SimulationOptions<Server>
+  private readonly checked: string[] = []
   private readonly isSimulated: boolean
   private readonly retries = new SkippedRetries()
   private currentChecker: InvariantChecker | null = null
@@ -45,14 +47,17 @@ export class RunMonitor {
 
   /** @param servers the current incarnations, which the caller keeps up to date. */
   constructor(
-    { part, except = [], logger }: SimulationOptions<Server>,
+    options: SimulationOptions<Server>,
     clock: Clock,
     servers: readonly ServerNode[],
   ) {
+    const { part, except = [], logger } = options
+    this.options = options
     this.servers = servers
     this.invariants = invariantsOf(part).filter(({ name }) => !except.includes(name))
     this.isSimulated = clock instanceof VirtualClock
-    this.logger = logger(clock, checkedNames(part, this.invariants))
+    this.noteChecked()
+    this.logger = logger(clock, this.checked)
     // In real time, the servers keep running after a violation.
     const isOver = () => this.hasEnded || (this.violation !== null && this.isSimulated)
     this.nodeLogs = new NodeLogs(this.logger, isOver)
@@ -69,6 +74,7 @@ export class RunMonitor {
 
   afterEvent(id: number, { view, recorder }: ServerNode): void {
     if (!this.violation && !this.hasEnded) recorder?.catchUp()
+    if (recorder) this.noteChecked(view)
     this.nodeLogs.flush()
     this.runCheck(() => this.checker.observe(id, view))
   }
@@ -150,6 +156,18 @@ export class RunMonitor {
     if (failure) throw failure
   }
 
+  /** Lists an invariant once the run has something for it to check. */
+  private noteChecked({ snapshots, members }: Partial<ServerView> = {}): void {
+    const { part, size, lease: leases } = this.options
+    const hasLog = part.submit !== undefined || part.clients !== undefined
+    const isResized = (members?.length || size) !== size
+    const used = { leases, takeSnapshot: snapshots?.lastIndex, members: isResized }
+    for (const { name, needs, ofLogs, isCoverage } of this.invariants) {
+      const applies = !isCoverage && (hasLog || !ofLogs) && (!needs || used[needs])
+      if (applies && !this.checked.includes(name)) this.checked.push(name)
+    }
+  }
+
   /** Catches up on an event that an error has interrupted. */
   private recordUntraced(): void {
     try {
@@ -164,12 +182,4 @@ export class RunMonitor {
 
 function invariantsOf({ clients, rules }: Part): Invariant[] {
   return [...INVARIANTS, ...(clients ? SERVICE_INVARIANTS : []), ...(rules ?? [])]
-}
-
-/** Leaves out the invariants that have nothing to check in this part. */
-function checkedNames(part: Part, invariants: readonly Invariant[]): string[] {
-  const hasLog = part.submit !== undefined || part.clients !== undefined
-  return invariants
-    .filter(({ ofLogs, needs }) => (hasLog || !ofLogs) && (!needs || part[needs]))
-    .flatMap(({ name, isCoverage }) => (isCoverage ? [] : name))
 }

@@ -16,7 +16,7 @@ export interface SimulationOptions<S extends Server> {
   readonly latencyMs?: readonly [min: number, max: number]
   /** Overrides a message's latency with one delay per delivery; null keeps it random. */
   readonly delaysOf?: ((rpc: Rpc) => readonly number[] | null) | undefined
-  /** @param checked the names of the invariants that the run is checked against. */
+  /** @param checked the names of the invariants that apply. It grows during the run. */
   readonly logger: (clock: Clock, checked: readonly string[]) => Logger
   /** What the log calls a server's place in the network; 'server' by default. */
   readonly noun?: string

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { compilePart } from '../../../src/base/parts/compile.ts'
 import { compileWithBug, findGalleryBug } from '../../../src/base/parts/gallery-bugs.ts'
-import { silentLogger } from '../../../src/base/testlog/logger.ts'
+import { silentLogger, testLogger } from '../../../src/base/testlog/logger.ts'
 import { loadPart } from '../../../src/sim/explore/run/load.ts'
 import { readShortestCases } from '../../../src/sim/explore/shortest.ts'
 import { logCase } from '../../../src/sim/explore/timeline.ts'
@@ -185,4 +185,35 @@ test('the simulator names the invariants that it has something to check for', as
     },
   })
   expect(names).toEqual(['Election Safety', 'One Vote per Term', 'My Rule'])
+})
+
+test.each<[string, { lease?: boolean; view?: object }]>([
+  ['Lease Safety', { lease: true }],
+  ['Snapshots Go On', { view: { snapshots: { lastIndex: 1 }, commitIndex: 1 } }],
+  ['My Rule', { view: { members: [0, 1] } }],
+])('%s is named only in a run that has a use for it', (name, feature) => {
+  const namesWith = ({ lease, view }: typeof feature) => {
+    const entry = { term: 0, command: 'x' }
+    const part = {
+      rpcs: {},
+      submit: () => null,
+      rules: [{ name: 'My Rule', needs: 'members', watch: () => ({}) }],
+      build: () => ({ start() {} }),
+      view: () => ({
+        ...{ term: 0, role: 'Follower', votedFor: null, commitIndex: 0, lastApplied: 0 },
+        ...{ firstIndex: 1, lastIndex: 1, entryAt: () => entry, members: [0], ...view },
+      }),
+    }
+    let names: readonly string[] = []
+    new Simulation({
+      ...{ part: part as never, size: 1, seed: 1, lease },
+      logger: (clock, checked) => {
+        names = checked
+        return testLogger({ write() {} }, 'a test', clock)
+      },
+    }).startAll()
+    return names
+  }
+  const usual = namesWith({})
+  expect(namesWith(feature).filter((each) => !usual.includes(each))).toEqual([name])
 })

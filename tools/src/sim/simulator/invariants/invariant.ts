@@ -14,8 +14,8 @@ export interface Invariant {
   readonly section: string
   /** Whether it concerns logs, which part 1 doesn't have. */
   readonly ofLogs: boolean
-  /** What else a part must have for there to be anything to check. */
-  readonly needs?: 'takeSnapshot' | 'leases'
+  /** What else a run must use for there to be anything to check. */
+  readonly needs?: 'takeSnapshot' | 'leases' | 'members'
   /** It only records coverage goals, so reports don't list it. */
   readonly isCoverage?: true
   /** Starts observing the servers of one run. */

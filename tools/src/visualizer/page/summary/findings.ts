@@ -11,6 +11,8 @@ import type { Timeline } from '../../model/timeline.ts'
 import { authorName, formatCount, rowText } from '../../narrative/labels.ts'
 
 const MAX_LINE_LENGTH = 600
+/** Any more names would push the test's source down. */
+const MAX_UNFOLDED = 3
 
 type Select = (row: number) => void
 
@@ -126,10 +128,7 @@ function evidenceLine(
 /** Which invariants were violated, which were not, and which the log cannot decide. */
 export function coverage(
   { violations, warnings, checked, unchecked, unread }: Analysis,
-  { status }: Pick<TimelineHeader, 'status' | 'failure'> = {
-    status: 'log',
-    failure: null,
-  },
+  { status }: TimelineHeader,
 ): HTMLElement {
   const stopReason = interruption(status)
   const isClean = stopReason === null && violations.length === 0
@@ -138,13 +137,13 @@ export function coverage(
   const passedNames = checked.filter(
     (name) => !violatedNames.has(name) && !warnedNames.has(name),
   )
-  const renderGroup = (title: string, style: string, names: readonly string[]) =>
-    names.length === 0
-      ? []
-      : [
-          h('dt', { class: style }, title),
-          h('dd', {}, escapeControlChars(names.join(', '))),
-        ]
+  const renderGroup = (title: string, style: string, names: readonly string[]) => {
+    const list = escapeControlChars(names.join(', '))
+    const count = h('summary', {}, pluralize(names.length, 'invariant'))
+    const isFolded = names === passedNames && names.length > MAX_UNFOLDED
+    const body = h('dd', {}, isFolded ? h('details', {}, count, list) : list)
+    return names.length === 0 ? [] : [h('dt', { class: style }, title), body]
+  }
   return h(
     'dl',
     { class: 'coverage' },

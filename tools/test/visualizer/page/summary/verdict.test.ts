@@ -72,6 +72,16 @@ test.each<[string, object[], string[]]>([
   expect(groups.filter((group) => !group.includes('Not checked'))).toEqual(expected)
 })
 
+test('a long list of invariants that held is folded', async () => {
+  const checked = ['My First', 'My Second', 'My Third']
+  const log = logOf({ ...START, checked }, LEADER, PASS)
+  const page = await open(await writeTimelinePage('folded', log))
+  const coverage = page.locator('.coverage')
+  expect(await coverage.innerText()).not.toContain('My Third')
+  await coverage.getByText('4 invariants').click()
+  expect(await coverage.innerText()).toContain('My Third')
+})
+
 test.each([1400, 390])(
   'a violation is named once per place, at %i px',
   async (width) => {
