@@ -80,6 +80,19 @@ const OWN_FIELDS: Readonly<Record<KnownEvent, readonly string[]>> = {
   snapshot: ['index', 'snapshot'],
 }
 
+/** Nests the fields that we don't log with this event, lest they be taken for ours. */
+export function nestFields(event: unknown, fields: object): object {
+  if ('learnerFields' in fields) return fields
+  if (!isKnownEvent(event)) return { learnerFields: fields }
+  const line: Record<string, unknown> = {}
+  for (const [name, value] of Object.entries(fields)) {
+    const isCommon = (name === 'state' || name === 'rpc') && value instanceof Object
+    if (isCommon || OWN_FIELDS[event].includes(name)) line[name] = value
+    else line.learnerFields = Object.assign(line.learnerFields ?? {}, { [name]: value })
+  }
+  return line
+}
+
 /** The fields that a learner added to a line. For a custom event, that is all of them. */
 export function addedDetails(line: TestLogLine): string {
   const ours = isKnownEvent(line.event) ? OWN_FIELDS[line.event] : []

@@ -12,11 +12,8 @@ const MAX_DEPTH = 4
 /** The bulk of a log, and plain data, because the network and the disk carry them. */
 const PLAIN_FIELDS: ReadonlySet<string> = new Set(['rpc', 'entries', 'command'])
 
-/** A field with one of these names would move the line to another column or row. */
-const LAYOUT_FIELDS = ['server', 'time', 'test']
-
 /**
- * A test logger that also accepts calls such as `logger.debug('votes', votes)`.
+ * A test logger that formats messages as the console does, and shows sets and maps.
  *
  * @param wrap sees each line as it is logged, before any flood is held back.
  */
@@ -26,26 +23,12 @@ export function learnerLogger(
   clock: { now(): number },
   wrap = (stream: DestinationStream) => stream,
 ): Logger {
-  return testLogger(wrap(withFloodBuffer(destination, clock)), test, clock, {
-    level: 'trace',
-    hooks: { logMethod },
-  })
+  const options = { level: 'trace', hooks: { logMethod } }
+  return testLogger(wrap(withFloodBuffer(destination, clock)), test, clock, options)
 }
 
-function logMethod(this: Logger, args: unknown[], write: LogFn, level: number): void {
-  const [first, ...rest] = args
-  const fields = isRecord(first) ? first : null
-  const message = format(...(fields ? rest : args))
-  // A bare call becomes an event named after its level, such as `debug`.
-  const { term, role } = fields?.event ? {} : (Machine.running?.describe() ?? {})
-  const defaults = !fields?.event && { event: this.levels.labels[level], term, role }
-  const line: Record<string, unknown> = { ...defaults, ...(toJson(fields, 0) as object) }
-  for (const name of LAYOUT_FIELDS) {
-    if (!(name in line) || (name === 'server' && !(name in this.bindings()))) continue
-    line[`${name}_`] = line[name]
-    delete line[name]
-  }
-  write.call(this, line, message)
+function logMethod(this: Logger, [fields, ...rest]: unknown[], write: LogFn): void {
+  write.call(this, toJson(fields, 0), format(...rest))
 }
 
 function isRecord(value: unknown): value is Record<string, unknown> {
@@ -88,7 +71,7 @@ export function captureConsole(logger: Logger): void {
     typeof each === 'function' && !ownMethods?.has(each)
   if (ownMethods && Object.values(console).some(isForeign)) return
   redirectConsole((text) => {
-    const fields = { event: 'console', ...Machine.running?.describe() }
+    const fields = { event: 'console', server: Machine.running?.server }
     const lines = stripVTControlCharacters(text).replace(/\n$/, '').split('\n')
     for (const line of lines) logger.info(fields, line)
   })

@@ -15,6 +15,8 @@ export interface Attempt {
   readonly test: RunnerTestCase
   /** How many of the test's errors are from earlier attempts. */
   readonly earlierErrors: number
+  /** Ends its latest run with the error itself. Vitest's copy lacks the evidence. */
+  endRun?: (error: unknown) => void
 }
 
 declare global {

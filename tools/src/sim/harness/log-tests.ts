@@ -1,8 +1,10 @@
 /** Adds to a test log what the harness can't see: the test's steps, and rule tests. */
 import { join } from 'node:path'
 import { beforeEach } from 'vitest'
+import { nestFields } from '../../base/testlog/details.ts'
 import { rememberConsole } from '../diagnose/learner-log.ts'
 import { Machine } from '../simulator/machine.ts'
+import type { Server as SimulatedServer } from '../simulator/part.ts'
 import type { Attempt } from './attempts.ts'
 import { currentAttempt } from './current-test.ts'
 import { RuleTestLog, type RuleTestServer } from './rule-tests/rule-test-log.ts'
@@ -10,7 +12,7 @@ import { partDirectory, settings } from './run.ts'
 import { StepRecorder } from './steps/recorder.ts'
 
 /** A reader may have renamed these members, or made them `#private`. */
-type Server = Partial<RuleTestServer> & { start(): void }
+type Server = Partial<RuleTestServer> & Omit<SimulatedServer, 'stop'>
 
 const patchedPrototypes = new WeakSet<object>()
 const ruleTestLogs = new WeakMap<Attempt, RuleTestLog>()
@@ -36,7 +38,11 @@ export function logTests(load: (file: string) => Promise<RaftModule>): void {
     const prototype = module?.ConsensusModule?.prototype
     if (!prototype || patchedPrototypes.has(prototype)) return
     patchedPrototypes.add(prototype)
-    const { start } = prototype
+    const { start, trace } = prototype
+    // The part's own method lets a learner's fields overwrite the event, term and role.
+    prototype.trace = function (event, message, fields) {
+      trace.call(this, event, message, nestFields(event, { ...fields }))
+    }
     prototype.start = function (this: Server) {
       const attempt = currentAttempt()
       // Beside a cluster, the server would be drawn as one of its members.
@@ -45,7 +51,7 @@ export function logTests(load: (file: string) => Promise<RaftModule>): void {
         isByHand(this) &&
         (ruleTestLogs.has(attempt) || !currentRecorder().log.isAttached)
       ) {
-        const log = ruleTestLogs.get(attempt) ?? new RuleTestLog(attempt)
+        const log = ruleTestLogs.get(attempt) ?? new RuleTestLog()
         ruleTestLogs.set(attempt, log)
         log.add(this)
       }

@@ -17,7 +17,7 @@ import { evidenceOf } from '../simulator/evidence.ts'
 import { InvariantViolation } from '../simulator/invariants/invariant.ts'
 import type { Random } from '../simulator/random.ts'
 import type { Attempt } from './attempts.ts'
-import { currentAttempt, currentSuite } from './current-test.ts'
+import { currentAttempt, currentSuite, failureIn, failureOf } from './current-test.ts'
 import { listFailures } from './failures.ts'
 import { readSettings } from './settings.ts'
 import type { StepRecorder } from './steps/recorder.ts'
@@ -114,6 +114,11 @@ export class TestRun {
         this.steps?.log.attach({ destination, test, clock, isRealTime }) ?? destination
       this.logger = learnerLogger(logDestination, test, clock, withSteps)
       captureConsole(this.logger)
+      // If a server throws as it starts, there is no harness to end the run.
+      const [attempt, cleanups] = [this.attempt, globalThis.__raftAttempts?.cleanups]
+      attempt?.test.context.onTestFinished(() => this.end(failureOf(attempt)))
+      if (attempt) attempt.endRun = (error) => this.end(error)
+      else cleanups?.push(async (file) => this.end(failureIn(file)))
     }
     const { part, seed, network, clusterSize: servers, replay } = this
     const scripted = this.isScripted || undefined

@@ -36,7 +36,7 @@ export class ChangeRecorder {
   }
 
   /** Null unless the server is running. A part with nothing to show is always Dead. */
-  private get view(): ServerView | null {
+  get view(): ServerView | null {
     return this.server?.role === 'Dead' ? null : this.server
   }
 

@@ -1,4 +1,3 @@
-import type { TestLogLine } from '../../base/testlog/event.ts'
 import type { ExceptionCitation } from '../../base/testlog/evidence.ts'
 import type { Clock } from './clock.ts'
 import { asException } from './evidence.ts'
@@ -18,8 +17,8 @@ interface MachineTimer {
 export class Machine {
   /** The machine whose event is being handled right now. */
   static running: Machine | null = null
-  /** The test log fields that say who runs here. */
-  readonly describe: () => Partial<TestLogLine>
+  /** The ID of the server that runs here; undefined for a client. */
+  readonly server: number | undefined
   /** What the current event is, in case it throws. */
   handling: ExceptionCitation['handling']
   crashed = false
@@ -41,11 +40,11 @@ export class Machine {
     /** Called after every event on the machine. */
     readonly afterEvent: () => void
     readonly onPowerFailure: () => void
-    readonly describe?: () => Partial<TestLogLine>
+    readonly server?: number
     /** May replace what an event threw with a more helpful error. */
     readonly explain?: (error: unknown) => unknown
   }) {
-    this.describe = options.describe ?? (() => ({}))
+    this.server = options.server
     this.explain = options.explain ?? ((error) => error)
     this.globalClock = options.clock
     this.afterEvent = options.afterEvent
@@ -102,8 +101,7 @@ export class Machine {
   }
 
   private blamedFor(error: unknown): unknown {
-    const { server } = this.describe()
-    const { handling } = this
+    const { server, handling } = this
     return asException(this.explain(error), {
       ...(server !== undefined && { server }),
       ...(handling && { handling }),

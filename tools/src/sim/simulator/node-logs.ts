@@ -1,8 +1,11 @@
 import type { Logger } from 'pino'
-import type { TestLogLine } from '../../base/testlog/event.ts'
+import { nestFields } from '../../base/testlog/details.ts'
+import { isKnownEvent, type TestLogLine } from '../../base/testlog/event.ts'
 import type { ChangeRecorder } from './change-recorder.ts'
 
 type Line = Partial<TestLogLine>
+
+export const LEVELS = ['trace', 'debug', 'info', 'warn', 'error', 'fatal'] as const
 
 /**
  * The loggers of a run's servers and clients, which keep causes ahead of their effects.
@@ -30,15 +33,12 @@ export class NodeLogs {
     const logger = this.root.child(bindings)
     if (!this.root.isLevelEnabled('info')) return logger
     const info = logger.info.bind(logger) as (...args: unknown[]) => void
-    logger.info = (first: unknown, ...rest: unknown[]) => {
-      const line = first as Line | null
-      if (!line?.event) info(first, ...rest)
-      else if (this.isOver()) info({ ...line, teardown: true }, ...rest)
-      else
-        this.add(line, recorder, () =>
-          info(recorder?.markIfSkipped(line) ?? line, ...rest),
-        )
-    }
+    logger.info = ((line: Line, ...rest: unknown[]) => {
+      const write = () => info(recorder?.markIfSkipped(line) ?? line, ...rest)
+      if (this.isOver()) info({ ...line, teardown: true }, ...rest)
+      else if (isKnownEvent(line.event)) this.add(line, recorder, write)
+      else write()
+    }) as Logger['info']
     return logger
   }
 
@@ -78,4 +78,31 @@ export class NodeLogs {
       this.flush()
     }
   }
+}
+
+/** Keeps a learner's fields apart. A line from `trace` has the `server`'s true state. */
+export function serverLogger(
+  logger: Logger,
+  server: () => { readonly term: unknown; readonly role: unknown } | null,
+  bindings: object = {},
+): Logger {
+  const log = (level: string, ...args: unknown[]): unknown => {
+    const fields = Object(args[0]?.constructor === Object ? args.shift() : {})
+    const write = (line: object) => Reflect.apply(logger.info, logger, [line, ...args])
+    const { event, ...others } = fields
+    const { term, role, ...rest } = others
+    const now = server() ?? { term, role }
+    const isTrue = role === now.role && Object.is(term, now.term)
+    const isTraced = isTrue && 'term' in fields && 'role' in fields
+    if (isTraced && isKnownEvent(event))
+      return write({ event, term, role, ...nestFields(event, rest) })
+    // A learner's line gets no term or role, since it may catch them halfway changed.
+    if (typeof event !== 'string' || (isKnownEvent(event) && event !== 'note'))
+      return write({ event: level, learnerFields: { ...bindings, ...fields } })
+    const own = isTraced ? (rest.learnerFields ?? rest) : others
+    return write({ event, learnerFields: { ...bindings, ...own } })
+  }
+  const child = (more: object) => serverLogger(logger, server, { ...bindings, ...more })
+  const methods = Object.fromEntries(LEVELS.map((name) => [name, log.bind(null, name)]))
+  return Object.assign(Object.create(logger), methods, { child })
 }

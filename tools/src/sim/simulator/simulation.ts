@@ -14,6 +14,7 @@ import { Host } from './host.ts'
 import type { InvariantViolation } from './invariants/invariant.ts'
 import { Machine } from './machine.ts'
 import { Network, type NetworkFaults, RELIABLE } from './network.ts'
+import { serverLogger } from './node-logs.ts'
 import { Operator } from './operator.ts'
 import type { ClientEnvironment, Part, Server, ServerDependencies } from './part.ts'
 import { getPeerClass } from './peer.ts'
@@ -130,7 +131,7 @@ export class Simulation<S extends Server = Server> {
         if (node.promised > 0) this.scheduler?.settleSoon()
       },
       onPowerFailure: () => this.crash(id),
-      describe: () => ({ server: id, term: node.view.term, role: node.view.role }),
+      server: id,
       explain: (error) => {
         if (error instanceof SetupError) monitor.setupError ??= error
         monitor.setupError ??= asUnlistedRpc(part, server, error)
@@ -145,6 +146,7 @@ export class Simulation<S extends Server = Server> {
     const recorder = this.logger.isLevelEnabled('info')
       ? new ChangeRecorder(this.logger.child({ server: id }))
       : null
+    const logger = monitor.nodeLogs.child({ server: id }, recorder)
     const dependencies: ServerDependencies = {
       id,
       peers: this.ids
@@ -154,7 +156,7 @@ export class Simulation<S extends Server = Server> {
       peerTo: (to) => this.createPeer(id, to) as never,
       clock: machine.clock,
       random,
-      logger: monitor.nodeLogs.child({ server: id }, recorder),
+      logger: recorder ? serverLogger(logger, () => recorder.view) : logger,
       ...(timing && { timing }),
       ...(lease && { lease }),
       storage: host.createStorage(machine, this.crashes) as never,

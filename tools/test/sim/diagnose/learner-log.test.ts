@@ -9,6 +9,7 @@ import {
 } from '../../../src/sim/diagnose/learner-log.ts'
 import { VirtualClock } from '../../../src/sim/simulator/clock.ts'
 import { Machine } from '../../../src/sim/simulator/machine.ts'
+import { serverLogger } from '../../../src/sim/simulator/node-logs.ts'
 
 afterEach(releaseConsole)
 
@@ -22,10 +23,12 @@ function setUp() {
     clock,
     afterEvent() {},
     onPowerFailure() {},
-    describe: () => ({ server: 2, term: 7, role: 'Leader' }),
+    server: 2,
   })
   captureConsole(root)
-  return { clock, lines, machine, logger: root.child({ server: 2 }) }
+  const running = () => ({ term: 7, role: 'Leader' })
+  const logger = serverLogger(root.child({ server: 2 }), running)
+  return { clock, lines, machine, logger }
 }
 
 test('console and logger calls appear in order, at the running server', () => {
@@ -36,19 +39,23 @@ test('console and logger calls appear in order, at the running server', () => {
     logger.info({ votes: new Set([0, 2]), next: new Map([[1, 5]]) }, 'three')
     console.error('four\nfive')
     Reflect.apply(logger.warn, logger, ['six', new Map([[1, 5]])])
-    logger.info({ event: 'role', state: { votes: new Set([1]) } }, 'seven: 100%')
+    const traced = { event: 'role', term: 7, role: 'Leader' }
+    logger.info({ ...traced, state: { votes: new Set([1]) } }, 'seven: 100%')
     logger.info({ server: 0, time: 99 }, 'eight')
+    // As `trace` logs it in the explorer, where nothing nests its fields first.
+    logger.info({ ...traced, event: 'mine', term: 1 }, 'nine')
   })
   console.log('from the test')
   expect(lines).toEqual([
-    '0.000 2 Leader t7 [debug] one',
-    '0.000 2 Leader t7 [console] two 2 Set(2) { 0, 1 } red',
-    '0.000 2 Leader t7 [info] three votes=[0, 2] next={"1":5}',
-    '0.000 2 Leader t7 [console] four',
-    '0.000 2 Leader t7 [console] five',
-    '0.000 2 Leader t7 [warn] six Map(1) { 1 => 5 }',
-    '0.000 2 seven: 100% votes=[1]',
-    '0.000 2 Leader t7 [info] eight server_=0 time_=99',
+    '0.000 2 [debug] one',
+    '0.000 2 [console] two 2 Set(2) { 0, 1 } red',
+    '0.000 2 [info] three votes=[0, 2] next={"1":5}',
+    '0.000 2 [console] four',
+    '0.000 2 [console] five',
+    '0.000 2 [warn] six Map(1) { 1 => 5 }',
+    '0.000 2 Leader t7 seven: 100% votes=[1]',
+    '0.000 2 [info] eight server=0 time=99',
+    '0.000 2 [mine] nine term=1 role="Leader"',
     '0.000 TEST [console] from the test',
   ])
 })

@@ -118,6 +118,7 @@ class TestPrinter {
   private readonly output: Output
   private readonly detector: RoutineDetector
   private readonly states = new Map<string, State>()
+  private readonly latest = new Map<string, TestLogLine>()
   /** By index: the membership change in the entry that a leader last appended there. */
   private readonly changes = new Map<number | undefined, string>()
   private readonly requests = new RequestIndex()
@@ -140,6 +141,10 @@ class TestPrinter {
   }
 
   add(line: TestLogLine): void {
+    // As on the page, a learner's line has the term and role that its server last logged.
+    const { term, role } = this.latest.get(authorOf(line)) ?? line
+    if (line.role) this.latest.set(authorOf(line), line)
+    else if (!isKnownEvent(line.event)) Object.assign(line, { term, role })
     const request = this.requests.add(line)
     if (request) this.matchedRequests.set(line, request)
     if (this.mode === 'verbose') {

@@ -7,8 +7,7 @@ import type { LoggedEntry, TestLogLine } from '../../../base/testlog/event.ts'
 import { pluralize } from '../../../base/testlog/plural.ts'
 import { captureConsole } from '../../diagnose/learner-log.ts'
 import type { Clock } from '../../simulator/clock.ts'
-import type { Attempt } from '../attempts.ts'
-import { failureOf } from '../current-test.ts'
+import { LEVELS, serverLogger } from '../../simulator/node-logs.ts'
 import { TestRun } from '../run.ts'
 import { MessageLog, type MessagingServer } from './messages.ts'
 
@@ -19,10 +18,10 @@ const MAX_LOG_LENGTH = 5_000_000
 /** A learner's own fields may be cyclic. */
 const MAX_DEPTH = 6
 
-const LEVELS = ['trace', 'debug', 'info', 'warn', 'error', 'fatal'] as const
-
 export interface RuleTestServer extends MessagingServer {
   readonly id?: number
+  readonly currentTerm?: number
+  readonly role?: string
   readonly clock: Clock
   readonly log?: readonly Omit<LoggedEntry, 'index'>[]
   readonly base?: { readonly index: number }
@@ -31,17 +30,12 @@ export interface RuleTestServer extends MessagingServer {
 
 export class RuleTestLog {
   private readonly run = new TestRun({ size: 1, network: 'simulated', isScripted: true })
-  private readonly root: Logger
   /** Each server's clock, and what it showed when it joined the log. */
   private readonly clocks = new Map<Clock, number>()
   private serverCount = 0
   private rpcCount = 0
   private length = 0
-
-  constructor(attempt: Attempt) {
-    this.root = this.run.start({ now: () => this.now() })
-    attempt.test.context.onTestFinished(() => this.run.end(failureOf(attempt)))
-  }
+  private readonly root = this.run.start({ now: () => this.now() })
 
   /** Call this just before the server starts. */
   add(server: RuleTestServer): void {
@@ -53,7 +47,9 @@ export class RuleTestLog {
     // With several servers, there is no telling which one prints.
     captureConsole(isFirst ? this.root.child(bindings) : this.root)
     const logger = this.createLogger(bindings, membersOf(server, id))
-    server.logger = alongside(server.logger, logger)
+    const running = () =>
+      server.role ? { term: server.currentTerm, role: server.role } : null
+    server.logger = alongside(server.logger, serverLogger(logger, running))
     logRecoveredEntries(server, logger)
     new MessageLog(server, id, logger, () => `${++this.rpcCount}`).watch()
   }
@@ -69,9 +65,7 @@ export class RuleTestLog {
     const logger = this.root.child(bindings)
     const info = logger.info.bind(logger) as (...args: unknown[]) => void
     logger.info = (...args: unknown[]) => {
-      const line = args[0] as Partial<TestLogLine> | null
-      // A learner's own lines stay as they are.
-      if (!line?.event) return info(...args)
+      const line = args[0] as Partial<TestLogLine>
       if (this.length > MAX_LOG_LENGTH) return
       // Without the peers' own lines, nothing else tells the size of the cluster.
       if (line.event === 'start' && members)
