@@ -97,9 +97,8 @@ export function nestFields(event: unknown, fields: object): object {
 export function addedDetails(line: TestLogLine): string {
   const ours = isKnownEvent(line.event) ? OWN_FIELDS[line.event] : []
   const fields = Object.entries(eventSpecificFields(line))
-  return describeFields(
-    Object.fromEntries(fields.filter(([name]) => !ours.includes(name))),
-  )
+  const added = Object.fromEntries(fields.filter(([name]) => !ours.includes(name)))
+  return describeFields({ ...added, ...Object(line).learnerFields })
 }
 
 /** An RPC's arguments or the new state, and any added fields. */

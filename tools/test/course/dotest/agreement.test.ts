@@ -70,6 +70,7 @@ const LOG_CALLS = [
   'this.logger.child({}).info(FIELDS, text)',
   'this.logger.child(FIELDS).warn(text)',
   "this.trace('mine', text, FIELDS)",
+  "this.trace('two words', text, FIELDS)",
   "this.traceState('mine', text, FIELDS)",
 ]
 const THROWN = ['new TypeError(text)', 'new Error(text)', 'text', '{ message: text }']
