@@ -46,7 +46,7 @@ const TRANSITIONS: Transition[] = [
   ['a takeover', 'its scene', () => run.returnToScene(), 'scene=split-vote&step=2'],
 ]
 
-test('a bug keeps its lease reads in a new cluster, and its card says which it has', async () => {
+test('a bug keeps its lease reads in a new cluster, as its card says', async () => {
   const bug = GALLERY.find(({ lease }) => lease) as GalleryBug
   const setup = { ...SETUP, part: bug.part }
   const state = () => [

@@ -21,7 +21,7 @@ const REJECTIONS: Readonly<Record<string, string>> = {
   'too old': 'sequence number too old',
 }
 
-/** Watches the servers' key/value stores: what they hold, and which entries they skip. */
+/** Watches the servers' key/value stores: what they hold, and what they skip. */
 export class StateMachines extends SkippedRetries {
   private readonly keys = new Set<string>()
   /** Why each server's session table rejected an entry, by index. */
