@@ -57,7 +57,7 @@ export class EventRecorder {
     const logger = {
       isLevelEnabled: () => true,
       child: (extra: object) => this.createLogger(clock, { ...bindings, ...extra }),
-      info: (fields: Partial<PlayEvent>, msg: string) =>
+      info: (fields: Partial<PlayEvent>, msg = '') =>
         this.record({ time: clock.now(), ...bindings, ...fields, msg } as PlayEvent),
     }
     return logger as unknown as Logger
