@@ -82,13 +82,13 @@ const OWN_FIELDS: Readonly<Record<KnownEvent, readonly string[]>> = {
 
 /** Nests the fields that we don't log with this event, lest they be taken for ours. */
 export function nestFields(event: unknown, fields: object): object {
-  if ('learnerFields' in fields) return fields
-  if (!isKnownEvent(event)) return { learnerFields: fields }
+  if ('customFields' in fields) return fields
+  if (!isKnownEvent(event)) return { customFields: fields }
   const line: Record<string, unknown> = {}
   for (const [name, value] of Object.entries(fields)) {
     const isCommon = (name === 'state' || name === 'rpc') && value instanceof Object
     if (isCommon || OWN_FIELDS[event].includes(name)) line[name] = value
-    else line.learnerFields = Object.assign(line.learnerFields ?? {}, { [name]: value })
+    else line.customFields = Object.assign(line.customFields ?? {}, { [name]: value })
   }
   return line
 }
@@ -98,7 +98,7 @@ export function addedDetails(line: TestLogLine): string {
   const ours = isKnownEvent(line.event) ? OWN_FIELDS[line.event] : []
   const fields = Object.entries(eventSpecificFields(line))
   const added = Object.fromEntries(fields.filter(([name]) => !ours.includes(name)))
-  return describeFields({ ...added, ...Object(line).learnerFields })
+  return describeFields({ ...added, ...Object(line).customFields })
 }
 
 /** An RPC's arguments or the new state, and any added fields. */

@@ -81,11 +81,11 @@ const COMMON_FIELDS: ReadonlySet<string> = new Set([
 export function eventSpecificFields(line: object): Readonly<Record<string, unknown>> {
   const isCommon = (name: string) =>
     COMMON_FIELDS.has(name) || (name === 'step' && stepOf(line) !== null)
-  const { learnerFields, ...fields } = line as { learnerFields?: object }
+  const { customFields, ...fields } = line as { customFields?: object }
   const specific = Object.entries(fields).filter(
     ([name, value]) => value !== undefined && !isCommon(name),
   )
-  return { ...Object.fromEntries(specific), ...learnerFields }
+  return { ...Object.fromEntries(specific), ...customFields }
 }
 
 /** The request was executed, will never be executed, or may or may not have been. */

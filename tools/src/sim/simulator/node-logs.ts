@@ -98,9 +98,9 @@ export function serverLogger(
       return write({ event, term, role, ...nestFields(event, rest) })
     // A learner's line gets no term or role, since it may catch them halfway changed.
     if (typeof event !== 'string' || (isKnownEvent(event) && event !== 'note'))
-      return write({ event: level, learnerFields: { ...bindings, ...fields } })
-    const own = isTraced ? (rest.learnerFields ?? rest) : others
-    return write({ event, learnerFields: { ...bindings, ...own } })
+      return write({ event: level, customFields: { ...bindings, ...fields } })
+    const own = isTraced ? (rest.customFields ?? rest) : others
+    return write({ event, customFields: { ...bindings, ...own } })
   }
   const child = (more: object) => serverLogger(logger, server, { ...bindings, ...more })
   const methods = Object.fromEntries(LEVELS.map((name) => [name, log.bind(null, name)]))

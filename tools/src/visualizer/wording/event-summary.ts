@@ -32,7 +32,7 @@ export function summarizeEvent(
   changeAt?: MembershipChangeLookup,
 ): string {
   if (event.event === UNRECOGNIZED) return ''
-  if (!isKnownEvent(event.event) || (event.event === 'note' && 'learnerFields' in event))
+  if (!isKnownEvent(event.event) || (event.event === 'note' && 'customFields' in event))
     return formatFields(eventSpecificFields(event)).join(', ')
   if (event.event === 'test-step') return describeStep(stepOf(event))
   if (event.event === 'invoke' || event.event === 'return')
