@@ -110,7 +110,7 @@ async function unreviewedClasses(): Promise<string[]> {
 }
 
 const CHECKS: Record<string, () => string[] | Promise<string[]>> = {
-  'gallery and variation patches': () => stalePatches(ROOT),
+  'the saved patches': () => stalePatches(ROOT),
   'quotes in tests and equivalent mutants': staleQuotes,
   'the diffs’ steps': staleOutlines,
   'the playground’s rules': stalePlaygroundRules,

@@ -1,10 +1,10 @@
-/** The saved patches against the parts: the bug gallery and the correct variations. */
+/** The saved patches against the parts: bugs, variations and project solutions. */
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { applyPatch, parsePatch, type StructuredPatch } from 'diff'
 import { listFolder } from './files.ts'
 
-const PATCH_FOLDERS = ['tools/gallery', 'tools/variations']
+const PATCH_FOLDERS = ['tools/gallery', 'tools/variations', 'tools/projects']
 
 export interface PatchFile {
   /** Relative to the repository. */

@@ -21,10 +21,10 @@ interface Options {
 const HELP = `
 Edit the earliest part that has the code, then run this command. It merges the
 edit into each later part, following renamed variables and moved lines. Then it
-updates what depends on the parts: the patches in tools/gallery and
-tools/variations, the chapters' excerpts and changes, other quotes of the code,
-and the gallery's stored runs. A conflict leaves markers in its file. Resolve
-it, and run the command again.
+updates what depends on the parts: the patches in tools/gallery,
+tools/variations and tools/projects, the chapters' excerpts and changes, other
+quotes of the code, and the gallery's stored runs. A conflict leaves markers in
+its file. Resolve it, and run the command again.
 
 Examples:
   npm run propagate                   start from the earliest edited part
