@@ -43,6 +43,7 @@ export const GUIDES: Group[] = [
     text: 'Writing or breaking Raft',
     items: [
       { text: 'Exercises', link: '/exercises' },
+      { text: 'Projects', link: '/projects' },
       { text: 'Debugging', link: '/debugging' },
       { text: 'Simulation testing', link: '/exploring' },
       { text: 'Model checking', link: '/model-checking' },
