@@ -1,0 +1,135 @@
+// @module-tag slow
+/** Each project's acceptance tests must tell right solutions from wrong ones. */
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { stripVTControlCharacters } from 'node:util'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import type { JsonTestResults } from 'vitest/reporters'
+import { ROOT } from '../../../src/base/cli/root.ts'
+import { ScratchRepo } from '../../repo/docs/scratch.ts'
+import { type Edit, PROJECTS } from './edits.ts'
+
+const EXHAUSTIVE = { tags: 'exhaustive' }
+const MAX_BRIEF_WORDS = 300
+
+const sections = readFileSync(join(ROOT, 'docs/projects.md'), 'utf8').split(/^## /m)
+
+let scratch: ScratchRepo
+beforeAll(() => {
+  scratch = new ScratchRepo(ROOT)
+})
+afterAll(() => scratch.remove())
+
+async function expectSuccess(command: string): Promise<string> {
+  const { output, exitCode } = await scratch.run(command)
+  expect(exitCode, `${command}\n${output.slice(-2_000)}`).toBe(0)
+  return output
+}
+
+/** @param filter Vitest's arguments. */
+async function runTests(part: string, filter: string, environment = '') {
+  const report = join(scratch.folder, 'report.json')
+  const vitest = `npx vitest run ${filter} --reporter=json --outputFile='${report}'`
+  await scratch.run(`rm -f '${report}'; cd ${part} && ${environment} ${vitest}`)
+  const { testResults }: JsonTestResults = JSON.parse(readFileSync(report, 'utf8'))
+  for (const { name, message } of testResults) expect(message, name).toBe('')
+  const all = testResults.flatMap(({ assertionResults }) => assertionResults)
+  expect(all.some(({ status }) => status !== 'skipped')).toBe(true)
+  const failures = all
+    .filter(({ status }) => status === 'failed')
+    .map(({ title, failureMessages }) => ({
+      title,
+      message: stripVTControlCharacters(failureMessages?.[0] ?? ''),
+    }))
+  return { count: all.length, failures }
+}
+
+describe.each(PROJECTS)('$name', ({ name, part, bugs, designs }) => {
+  const brief = sections.find((text) => text.toLowerCase().startsWith(`${name}\n`)) ?? ''
+  const [copyCommand = '', testCommand = ''] = brief.match(/(?<=^\$ ).*/gm) ?? []
+
+  beforeAll(async () => {
+    await expectSuccess(copyCommand)
+    return () => expectSuccess(`rm ${part}/test/${name}.test.ts`)
+  })
+
+  /** Applies our solution until the test ends. */
+  async function solve(edits: readonly Edit[] = []): Promise<void> {
+    const apply = `git apply -p0 tools/projects/${name}.diff`
+    await expectSuccess(apply)
+    onTestFinished(async () => {
+      scratch.undo()
+      await expectSuccess(`${apply} --reverse`)
+    })
+    for (const { file, lines } of edits) scratch.change(file, lines)
+  }
+
+  test('has a short brief', () => {
+    const words = brief.replace(/<!--.*-->/g, '').split(/\s+/)
+    expect(words.length).toBeLessThanOrEqual(MAX_BRIEF_WORDS)
+  })
+
+  test('before any work, the tests compile, and each says where to start', async () => {
+    await expectSuccess(`npx tsc -p ${part}`)
+    const { count, failures } = await runTests(part, name)
+    expect(failures.map(({ message }) => message)).toEqual(
+      Array(count).fill(expect.stringMatching(/^Error: Start in /)),
+    )
+  })
+
+  test('our solution compiles, and passes', async () => {
+    await solve()
+    await expectSuccess(`npx tsc -p ${part}`)
+    expect((await runTests(part, name)).failures).toEqual([])
+  })
+
+  test("our solution passes with the page's command", EXHAUSTIVE, async () => {
+    await solve()
+    await expectSuccess(`npx biome check ${part}`)
+    await expectSuccess(`${testCommand} --seeds 100 --no-open`)
+  })
+
+  test('our solution passes over gRPC', {
+    tags: ['exhaustive', 'real-time'],
+  }, async () => {
+    await solve()
+    expect((await runTests(part, name, 'RAFT_NETWORK=grpc')).failures).toEqual([])
+  })
+
+  test('our solution passes 1,000 seeds of the explorer', EXHAUSTIVE, async () => {
+    await solve()
+    expect(
+      await expectSuccess(`npm run -s explore -- ${part} --seeds 1000 --no-open`),
+    ).toContain('1,000 seeds, no violations')
+  })
+
+  test(
+    "the brief names the part's tests that our solution fails",
+    EXHAUSTIVE,
+    async () => {
+      await solve()
+      const others = "--exclude 'test/{storage,operation}/**'"
+      const { failures } = await runTests(part, others, 'RAFT_SEEDS=3')
+      const [paragraph = ''] = /\*\*Obsolete tests:.*?\n\n/s.exec(brief) ?? []
+      const named = paragraph.replaceAll('\n', ' ').match(/"[^"]+"/g) ?? []
+      expect(failures.map(({ title }) => `"${title}"`).sort()).toEqual(named.sort())
+    },
+  )
+
+  for (const [bug, [number, ...edits]] of Object.entries(bugs)) {
+    test(`test ${number} catches a bug: ${bug}`, EXHAUSTIVE, async () => {
+      await solve(edits)
+      const { failures } = await runTests(part, `${name} -t '${name} ${number}:'`)
+      expect(failures[0]?.message ?? 'no failure').toMatch(
+        /^(AssertionError|\w*Violation|Error: no single leader)/,
+      )
+    })
+  }
+
+  for (const [design, edits] of Object.entries(designs)) {
+    test(`the tests accept another design: ${design}`, EXHAUSTIVE, async () => {
+      await solve(edits)
+      expect((await runTests(part, name, 'RAFT_SEEDS=20')).failures).toEqual([])
+    })
+  }
+})
