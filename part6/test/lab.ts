@@ -27,6 +27,7 @@ import {
   randomRead,
   readAt,
 } from './support/client.ts'
+import { ExecutionWatcher } from './support/executions.ts'
 
 /** A client request, as http.ts parses it. */
 export interface KeyValueRequest {
@@ -57,6 +58,7 @@ const TIGHT_LIMITS: Settings = {
 export class KeyValueNode {
   readonly consensus: ConsensusModule
   readonly service: KeyValueService
+  readonly executions = new ExecutionWatcher()
   /** The number of pending client requests. */
   waiting = 0
   private readonly clock: ServerDependencies['clock']
@@ -157,8 +159,10 @@ export class KeyValueNode {
 
   private apply(entry: AppliedEntry): void {
     const command = entry.command as string | null
-    const isOperation = command !== null && parseRequest(command) !== null
-    this.service.apply({ ...entry, command: isOperation ? command : null })
+    const request = command === null ? null : parseRequest(command)
+    this.executions.observe(this.service, request, () =>
+      this.service.apply({ ...entry, command: request ? command : null }),
+    )
   }
 }
 
@@ -228,9 +232,8 @@ class NodeView implements ServerView {
     return this.node.hasLease
   }
 
-  /** The index of the entry that last changed a key, or null if the key is absent. */
-  versionOf(key: string): number | null {
-    return this.lookUp(key)?.version ?? null
+  get lastExecution() {
+    return this.node.executions.last
   }
 }
 
@@ -240,19 +243,19 @@ const exactlyOnceInvariant: Invariant = {
   text: 'an operation executes at most once, however often it is retried',
   section: '8; thesis 6.3',
   ofLogs: true,
+  needs: 'sessions',
   watch() {
     /** The log index at which each operation was executed. */
     const executedAt = new Map<string, number>()
     return {
-      applied({ id, now }, index, { command }) {
-        const request = typeof command === 'string' ? parseRequest(command) : null
-        if (!request || !('key' in request) || !request.session) return
-        // A key's version is the index of the entry that last changed it.
-        if ((now as NodeView).versionOf(request.key) !== index) return
-        const [client, sequence] = request.session
+      applied({ id, now }, index) {
+        const { operation, effect } = now.lastExecution ?? {}
+        if (!operation || effect === 'skipped') return
+        const { client, sequence } = operation
         const originalIndex = executedAt.get(`${client}:${sequence}`) ?? index
         executedAt.set(`${client}:${sequence}`, originalIndex)
-        if (originalIndex === index) return
+        // An operation that only reads may run again.
+        if (originalIndex === index || effect === 'unchanged') return
         return {
           message:
             `server ${id} executed operation ${sequence} of client ${client} ` +
@@ -266,7 +269,8 @@ const exactlyOnceInvariant: Invariant = {
 
 /** Returns null for the plain commands that the Raft tests submit. */
 function parseRequest(command: string): Request | null {
-  return command.startsWith('{"op":') ? toEntry(command) : null
+  const entry = /^\{.*"op":/s.test(command) ? toEntry(command) : null
+  return typeof entry?.op === 'string' ? entry : null
 }
 
 function probeClient(environment: ClientEnvironment, timeoutMs: number): RecordedClient {

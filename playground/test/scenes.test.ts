@@ -4,7 +4,6 @@ import { fromHash, toHash } from '../src/sim/link.ts'
 import { Playback } from '../src/sim/playback.ts'
 import { findScene, SCENES } from '../src/sim/scenes/scenes.ts'
 import { mostSignificantEvent } from '../src/sim/significance.ts'
-import { StateMachines } from '../src/sim/simulation/state-machines.ts'
 import {
   labelLines,
   lane,
@@ -156,28 +155,6 @@ test('delayed response: the append is logged twice but applied once', async () =
   const { response, outcome } = playback.simulation.requests.at(-1) ?? {}
   expect(outcome).toBe('done')
   expect(response).toMatchObject({ version: 4, previous: 'a' })
-})
-
-test.each([
-  ['a retry that changes nothing', [2, 1, 0], [3], { 4: 3 }],
-  ['a retry that writes again', [2, 1, 0], [4], {}],
-  ['a retry that deletes again', [2, 1, 0], [], {}],
-  ['the next operation', [2, 2, 0], [3], {}],
-  ['another client’s operation', [1, 1, 0], [3], {}],
-])('only a skipped retry is marked: %s', (_, session, versions, skipped) => {
-  const machines = new StateMachines()
-  const apply = (index: number, session: number[], versions: number[]) => {
-    const command = JSON.stringify({ op: 'any', key: 'x', session })
-    const keys = versions.map((version) => ({ key: 'x', value: '', version }))
-    machines.noteApplied(
-      0,
-      { index, term: 1, command },
-      { lookUp: () => keys[0] ?? null },
-    )
-  }
-  apply(3, [2, 1, 0], [3])
-  apply(4, session, versions)
-  expect(machines.skippedBy(0)).toEqual(skipped)
 })
 
 test.each([3, 4, 5, 6, 7, 8, 9])(

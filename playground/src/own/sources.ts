@@ -6,7 +6,7 @@ const SOURCE_LOADERS = import.meta.glob(
     '../../../part+([0-9])/src/**/{raft,storage,kv,service,reads,sessions,session-*,client,client-session,hedger}.ts',
     '../../../part+([0-9])/src/**/{storage-*,snapshots,snapshot-file,refusals,ordered-map,changes,configuration,handover}.ts',
     '../../../part+([0-9])/test/lab.ts',
-    '../../../part+([0-9])/test/support/{client,recorder,specifications}.ts',
+    '../../../part+([0-9])/test/support/{client,executions,recorder,specifications}.ts',
   ],
   { query: '?raw', import: 'default' },
 ) as Record<string, () => Promise<string>>

@@ -127,9 +127,7 @@ export class PlaygroundSimulation {
           this.membership.noteApplied(entry, view, this.now)
           dependencies.apply(entry)
         }
-        const server = build({ ...dependencies, clock, apply })
-        this.stateMachines.watch(dependencies.id, server)
-        return server
+        return build({ ...dependencies, clock, apply })
       },
       onTravel: (rpc, ms, flight) => this.traffic.depart(rpc, this.now, ms, flight),
       onEvent: (id) => {

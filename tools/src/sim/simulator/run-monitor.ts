@@ -41,7 +41,7 @@ export class RunMonitor {
   private readonly options: SimulationOptions<Server>
   private readonly checked: string[] = []
   private readonly isSimulated: boolean
-  private readonly retries = new SkippedRetries()
+  private retries = new SkippedRetries()
   private currentChecker: InvariantChecker | null = null
   private hasEnded = false
 
@@ -81,6 +81,7 @@ export class RunMonitor {
 
   onApplied(id: number, { view, recorder }: ServerNode, entry: AppliedEntry): void {
     if (recorder) {
+      this.noteChecked(view)
       this.retries.noteApplied(id, entry, view)
       recorder.noteApplied(entry.index, this.retries.skippedBy(id)[entry.index])
       this.nodeLogs.afterApply()
@@ -105,6 +106,7 @@ export class RunMonitor {
   /** Makes the invariants forget everything that they have seen. */
   resetInvariants(): void {
     this.currentChecker = null
+    this.retries = new SkippedRetries()
   }
 
   end(): void {
@@ -157,11 +159,15 @@ export class RunMonitor {
   }
 
   /** Lists an invariant once the run has something for it to check. */
-  private noteChecked({ snapshots, members }: Partial<ServerView> = {}): void {
+  private noteChecked(view: Partial<ServerView> = {}): void {
     const { part, size, lease: leases } = this.options
     const hasLog = part.submit !== undefined || part.clients !== undefined
-    const isResized = (members?.length || size) !== size
-    const used = { leases, takeSnapshot: snapshots?.lastIndex, members: isResized }
+    const used = {
+      leases,
+      takeSnapshot: view.snapshots?.lastIndex,
+      members: (view.members?.length || size) !== size,
+      sessions: view.lastExecution?.operation,
+    }
     for (const { name, needs, ofLogs, isCoverage } of this.invariants) {
       const applies = !isCoverage && (hasLog || !ofLogs) && (!needs || used[needs])
       if (applies && !this.checked.includes(name)) this.checked.push(name)

@@ -38,10 +38,21 @@ export interface ServerView {
   readonly state?: string
   /** Reads a key for the playground. Its version is the index of its last change. */
   lookUp?(key: string): { readonly value: string; readonly version: number } | null
+  /** What the state machine did with the entry just applied; for parts with sessions. */
+  readonly lastExecution?: Execution | undefined
   /** The number of pending client requests; for parts with clients. */
   readonly waiting?: number
   /** Whether it may serve reads without contacting a quorum; for parts with leases. */
   readonly hasLease?: boolean
+}
+
+interface Execution {
+  /** 'skipped' if it never reached the store, and otherwise what it did there. */
+  readonly effect: 'skipped' | 'unchanged' | 'changed'
+  /** The kind of result that the session table returned. */
+  readonly result?: string | undefined
+  /** Only for an operation in a session. Its retries have the same fingerprint. */
+  readonly operation?: { client: number; sequence: number; fingerprint: number }
 }
 
 export interface SnapshotsView {

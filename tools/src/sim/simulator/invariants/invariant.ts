@@ -15,7 +15,7 @@ export interface Invariant {
   /** Whether it concerns logs, which part 1 doesn't have. */
   readonly ofLogs: boolean
   /** What else a run must use for there to be anything to check. */
-  readonly needs?: 'takeSnapshot' | 'leases' | 'members'
+  readonly needs?: 'takeSnapshot' | 'leases' | 'members' | 'sessions'
   /** It only records coverage goals, so reports don't list it. */
   readonly isCoverage?: true
   /** Starts observing the servers of one run. */
