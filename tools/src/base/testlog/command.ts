@@ -3,7 +3,6 @@
 import type { TestLogLine } from './event.ts'
 import { parseJsonObject } from './json.ts'
 
-const OPERATION_PREFIX = '{"op":'
 /** Longer text is cut off wherever it is shown, so quoting all of it is wasted work. */
 const MAX_VALUE_LENGTH = 200
 
@@ -21,7 +20,7 @@ const MAX_RECENT = 256
 export function describeCommand(command: unknown): string {
   if (command === null) return 'no-op'
   if (typeof command !== 'string') return JSON.stringify(command) ?? ''
-  if (!command.startsWith(OPERATION_PREFIX)) return elidePadding(command)
+  if (!isOperation(command)) return elidePadding(command)
   let text = recentTexts.get(command)
   if (text === undefined) {
     const operation = parseOperation(command)
@@ -32,13 +31,16 @@ export function describeCommand(command: unknown): string {
   return text
 }
 
-export function isOperation(command: unknown): command is string {
-  return typeof command === 'string' && command.startsWith(OPERATION_PREFIX)
+/** Only a command whose first field isn't `op` has to be parsed. */
+export function isOperation(command: unknown): boolean {
+  if (typeof command !== 'string') return false
+  return command.startsWith('{"op":') || parseOperation(command) !== null
 }
 
 /** The fields of a key/value command; null for any other command. */
 export function parseOperation(command: unknown): Record<string, unknown> | null {
-  const fields = isOperation(command) ? parseJsonObject(command) : null
+  const mayBeOne = typeof command === 'string' && /^\{.*"op":/s.test(command)
+  const fields = mayBeOne ? parseJsonObject(command) : null
   return typeof fields?.op === 'string' ? fields : null
 }
 
