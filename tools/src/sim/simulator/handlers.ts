@@ -1,4 +1,7 @@
 /** Finds the method that handles an RPC, or says what test/lab.ts is missing. */
+import { operationIn } from '../../base/testlog/command.ts'
+import type { Rpc } from '../../base/testlog/event.ts'
+import { capitalize } from '../../base/testlog/text.ts'
 import type { Part, Server } from './part.ts'
 import { missingPeerMethod } from './peer.ts'
 import { framesOf, SetupError } from './setup-error.ts'
@@ -23,7 +26,7 @@ export function handleRequest<S extends Server>(
   if (name === undefined) {
     throw new SetupError(
       `a client sent the RPC ${method}, which is missing from clients.rpcs in ` +
-        "test/lab.ts; add it there, with the name of the server's method that handles it",
+        `test/lab.ts; add ${method}: 'serve' there`,
     )
   }
   const owner = ownerOf(part, server, name)
@@ -36,6 +39,15 @@ export function handleRequest<S extends Server>(
   )
 }
 
+/** For a client that sends a request with no RPC name. @throws SetupError */
+export function rejectUnnamedRpc(args: Rpc['args']): never {
+  const op = String(operationIn(args)?.op)
+  throw new SetupError(
+    `the operation ${op} is missing from METHODS in test/support/client.ts; ` +
+      `add ${op}: '${capitalize(op)}' there`,
+  )
+}
+
 /** Null unless this error comes from sending an RPC that has a handler, but isn't listed. */
 export function asUnlistedRpc<S extends Server>(
   part: Part<S>,
@@ -44,10 +56,9 @@ export function asUnlistedRpc<S extends Server>(
 ): SetupError | null {
   const name = missingPeerMethod(error)
   if (name === null || !ownerOf(part, server, name)) return null
-  const method = name.charAt(0).toUpperCase() + name.slice(1)
   return new SetupError(
     `a server called ${name} on a peer, but rpcs in test/lab.ts doesn't list that RPC; ` +
-      `add ${method}: '${name}' there`,
+      `add ${capitalize(name)}: '${name}' there`,
     framesOf(error).slice(0, 1),
   )
 }
