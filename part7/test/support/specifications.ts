@@ -7,7 +7,8 @@ import type { Operation, Result } from '../../src/kv.ts'
 
 /**
  * Does to `store` what the request should do, and returns the correct result. The checker
- * handles a request's `if` and a result's `version`.
+ * handles a result's `version`, and an `if` that is `{ version }` or `{ absent }` in a
+ * request that has a `key`.
  *
  * @param observed the result that the client got, if any. Copy from it what you can't
  * predict.
