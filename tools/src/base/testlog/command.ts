@@ -44,11 +44,8 @@ export function parseOperation(command: unknown): Record<string, unknown> | null
   return typeof fields?.op === 'string' ? fields : null
 }
 
-/** Any other field is one that a reader has added. */
-const OUR_FIELDS = new Set([
-  ...['op', 'key', 'prefix', 'value', 'if'],
-  ...['limit', 'client', 'session', 'elapsed'],
-])
+/** The fields that are shown in a place of their own, or not at all. */
+const OUR_FIELDS = new Set(['op', 'key', 'value', 'if', 'session', 'elapsed'])
 
 export function describeOperation(operation: Readonly<Record<string, unknown>>): string {
   const { op, prefix, key = prefix, value, if: condition } = operation
@@ -56,7 +53,12 @@ export function describeOperation(operation: Readonly<Record<string, unknown>>):
   if (key !== undefined) text += ` ${quoteIfNeeded(key)}`
   if (value !== undefined) text += ` ${quote(value)}`
   for (const name in operation) {
-    const field = OUR_FIELDS.has(name) ? undefined : operation[name]
+    const isOurs =
+      OUR_FIELDS.has(name) ||
+      (name === 'prefix' && operation.key === undefined) ||
+      (name === 'limit' && op === 'list') ||
+      (name === 'client' && op === 'keep')
+    const field = isOurs ? undefined : operation[name]
     if (field !== undefined) text += ` ${quoteIfNeeded(name)}=${quote(field)}`
   }
   return condition === undefined ? text : `${text} ${describeCondition(condition)}`
@@ -72,7 +74,9 @@ export function operationName({
 }
 
 export function describeCondition(condition: unknown): string {
-  const { version, absent } = Object(condition)
+  // A condition that a reader has added may have these fields among others.
+  const isOurs = Object.keys(Object(condition)).length === 1
+  const { version, absent } = Object(isOurs && condition)
   if (version !== undefined) return `if version ${quote(version)}`
   return `if ${absent === true ? 'absent' : quote(condition)}`
 }

@@ -452,8 +452,8 @@ const RULES = {
   respondDone: {
     title: 'The service responds: done',
     text:
-      'A server reports the result only after the request’s entry has committed and ' +
-      'been applied there.',
+      'If a request goes through the log, a server reports its result only after the ' +
+      'entry has committed and been applied there.',
     paper: 'section 8; Figure 2, Leaders 2',
   },
   respondNotDone: {

@@ -83,6 +83,9 @@ function ruleForService({ method, args }: Rpc): RuleName | null {
   if (isRead && allowsStaleRead(args)) return 'staleRead'
   if (isRead && 'asked' in args) return 'read'
   if (isRead && args.outcome === 'done') return 'respondToRead'
+  // With no session, an operation that a reader has added may be a read.
+  const { op, session } = Object(args.asked)
+  if (op && !session && op !== 'register' && op !== 'keep') return null
   if (isClientRequest(args)) return 'request'
   return RULE_BY_RESPONSE.get(args.outcome) ?? null
 }

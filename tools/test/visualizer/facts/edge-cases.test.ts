@@ -171,6 +171,16 @@ test('only part 4’s linearizable reads are said to use the log', () => {
   expect(rules).toEqual(['request', 'staleRead', 'read', 'staleRead'])
 })
 
+test('an added operation is said to use the log only if it has a session', () => {
+  const rules = [{ op: 'count' }, { op: 'count', session: [2, 1, 0] }].map((asked) =>
+    ruleNameForEvent(
+      { event: 'send', rpc: rpc('1', 'Count', 'request', 100, 0, { asked }) },
+      true,
+    ),
+  )
+  expect(rules).toEqual([null, 'request'])
+})
+
 /** A server with three entries, and its log's lines from then on. */
 function recordedServer() {
   const lines: string[] = []

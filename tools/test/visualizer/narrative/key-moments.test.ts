@@ -123,6 +123,28 @@ test('snapshots, membership changes, transfers and retries are listed', async ()
   ])
 })
 
+test.each([{ from: 'x' }, { prefix: 'x' }, { key: 7 }])(
+  'the retry of an operation with %j is told apart from a similar one',
+  async (fields) => {
+    const call = (event: string, to: string) => ({
+      ...{ client: 100, event, f: 'move', key: '', args: { ...fields, to } },
+      outcome: 'done',
+    })
+    const send = (id: string, to: string) => ({
+      client: 100,
+      event: 'send',
+      ...rpc(id, 'Move', 'request', { asked: { ...fields, op: 'move', to } }),
+    })
+    const log = logOf(
+      START,
+      ...[call('invoke', 'a'), send('1', 'a'), call('invoke', 'b'), send('2', 'b')],
+      ...[send('3', 'b'), call('return', 'b'), call('return', 'a')],
+    )
+    const retries = (await tell(log)).filter((text) => text.includes('retried'))
+    expect(retries).toEqual([expect.stringMatching(/retried once .* move .* to="b"/)])
+  },
+)
+
 test('the latest snapshot is the one that covers the most', async () => {
   const take = (server: number, lastApplied: number) => [
     at(server, 'Follower', 1, 'apply', { state: { lastApplied } }),
