@@ -57,7 +57,7 @@ const OWN_FIELDS: Readonly<Record<KnownEvent, readonly string[]>> = {
     'machines',
     'checked',
   ],
-  'test-end': ['status', 'durationMs', 'error', 'evidence', 'checked'],
+  'test-end': ['status', 'durationMs', 'error', 'evidence', 'checked', 'unchecked'],
   'test-step': [],
   role: [],
   timer: [],

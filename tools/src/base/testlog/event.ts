@@ -225,6 +225,8 @@ export interface TestLogLine {
   readonly machines?: true
   /** On test-start and test-end: the invariants that the test itself checks. */
   readonly checked?: readonly string[]
+  /** On test-end: the invariants that applied, but that the test could not decide. */
+  readonly unchecked?: readonly string[]
   /** On a note: the test violates these invariants on purpose, and `msg` says how. */
   readonly expects?: readonly string[]
   /** On test-start. */

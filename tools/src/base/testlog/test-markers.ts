@@ -9,6 +9,7 @@ type StartFields = Pick<TestLogLine, 'part' | 'network' | 'servers' | 'replay'>
 type EndFields = FailureFields & {
   readonly isSkipped?: boolean
   readonly checked?: readonly string[] | undefined
+  readonly unchecked?: readonly string[]
 }
 
 /** Logs the first line of a run. A model checker's counterexample has no seed. */
@@ -44,17 +45,21 @@ export function logTestEnd(
     others,
     isSkipped,
     checked,
+    unchecked = [],
   }: EndFields = {},
 ): void {
   const durationMs = Math.round(ms * 1000) / 1000
+  const coverage = { checked, ...(unchecked.length > 0 && { unchecked }) }
   if (error === null) {
     const fields = {
       event: 'test-end',
       status: isSkipped ? 'skip' : 'pass',
       durationMs,
-      checked,
+      ...coverage,
     }
-    logger.info(fields, `${isSkipped ? 'is skipped' : 'passes'} after ${durationMs} ms`)
+    const but = unchecked.length > 0 ? `; not checked: ${unchecked.join(', ')}` : ''
+    const verb = isSkipped ? 'is skipped' : 'passes'
+    logger.info(fields, `${verb} after ${durationMs} ms${but}`)
     return
   }
   const { message, stack } = toErrorFields(error)
@@ -62,7 +67,7 @@ export function logTestEnd(
     event: 'test-end',
     status: 'fail',
     durationMs,
-    checked,
+    ...coverage,
     error: { message, stack, invariant, history, diff, line, others },
     ...(evidence?.length && { evidence }),
   }

@@ -62,8 +62,8 @@ export class TestRun {
   private ended = false
   /** A violation that `check` threw. The test may have expected it. */
   private violation: InvariantViolation | null = null
-  /** The invariants that have passed `check`. */
-  private readonly checked = new Set<string>()
+  /** The invariants that have passed `check`, and whether it could decide each. */
+  private readonly passed: Record<string, boolean> = {}
   private watched: readonly string[] = []
 
   /**
@@ -134,10 +134,10 @@ export class TestRun {
   }
 
   /** Runs a check of these invariants. If it throws and yet the test passes, the log says so. */
-  check(invariant: () => void, names: readonly string[] = []): void {
+  check(invariant: () => void, isDecided: Record<string, boolean> = {}): void {
     try {
       invariant()
-      for (const name of names) this.checked.add(name)
+      Object.assign(this.passed, isDecided)
     } catch (error) {
       if (error instanceof InvariantViolation) this.violation ??= error
       throw error
@@ -160,7 +160,7 @@ export class TestRun {
       const evidence = evidenceOf(this.violation)
       this.logger.info({ event: 'check', invariant, evidence }, this.violation.message)
     }
-    const { attempt, steps } = this
+    const { attempt, steps, passed } = this
     const [main, ...others] =
       error === null
         ? []
@@ -169,7 +169,8 @@ export class TestRun {
       ...main?.fields,
       evidence: evidenceOf(main?.error),
       history,
-      checked: [...this.watched, ...this.checked],
+      checked: [...this.watched, ...Object.keys(passed).filter((name) => passed[name])],
+      unchecked: Object.keys(passed).filter((name) => !passed[name]),
       ...(others.length > 0 && { others: others.map(({ fields }) => fields) }),
       isSkipped: attempt?.test.result?.state === 'skip',
     })

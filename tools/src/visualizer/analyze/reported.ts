@@ -14,6 +14,7 @@ const MAX_INVARIANTS = 100
 export class ReportedViolations {
   private readonly reported = new Map<string, Violation>()
   private readonly checked = new Set<string>()
+  private undecided: readonly string[] = []
   /** By invariant: from which row on the test expects a violation, and why. */
   private readonly expected = new Map<string, { row: number; reason: string }>()
   private failure: { message: string; evidence: Evidence } | null = null
@@ -21,7 +22,8 @@ export class ReportedViolations {
   failedInvariant: string | undefined
 
   /** Takes the first or last line of a test. */
-  addChecked(names: readonly string[] = []): void {
+  addChecked(names: readonly string[] = [], undecided: readonly string[] = []): void {
+    this.undecided = undecided.slice(0, MAX_INVARIANTS)
     for (const name of names.slice(0, MAX_INVARIANTS)) this.checked.add(name)
   }
 
@@ -51,13 +53,16 @@ export class ReportedViolations {
       .sort((a, b) => lastRow(a) - lastRow(b))
       .map((violation) => this.withExpectation(violation))
     const checked = new Set([...this.checked, ...analysis.checked, ...reported.keys()])
+    const undecided = this.undecided.filter((invariant) => !checked.has(invariant))
+    const unchecked = analysis.unchecked.filter((invariant) => !checked.has(invariant))
     return {
       ...analysis,
       // The page shows only the first in full, so an expected one must not hide another.
       violations: violations.sort((a, b) => Number(!b.expected) - Number(!a.expected)),
       warnings: analysis.warnings.filter(({ invariant }) => !reported.has(invariant)),
       checked: [...checked],
-      unchecked: analysis.unchecked.filter((invariant) => !checked.has(invariant)),
+      unchecked: [...unchecked, ...undecided],
+      ...(undecided.length > 0 && { undecided }),
     }
   }
 

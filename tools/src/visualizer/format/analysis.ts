@@ -56,6 +56,8 @@ export interface Analysis {
   /** The invariants that this log has the evidence to check, and the rest. */
   readonly checked: readonly string[]
   readonly unchecked: readonly string[]
+  /** The unchecked invariants that a test itself could not decide. */
+  readonly undecided?: readonly string[]
   /** A skipped line that looks like Raft's. With one, only a violation is a result. */
   readonly unread?: { readonly file: string; readonly line: number }
 }

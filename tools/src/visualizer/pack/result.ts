@@ -69,8 +69,9 @@ export class TestResult {
     return this.failure?.row ?? rows - 1
   }
 
-  private end(row: number, { status, durationMs, error, checked }: RunEvent): void {
-    this.violations.addChecked(checked)
+  private end(row: number, event: RunEvent): void {
+    const { status, durationMs, error, checked, unchecked } = event
+    this.violations.addChecked(checked, unchecked)
     const isAfterViolation = this.firstViolation !== null
     const failure = error
       ? placeFailures(error, this.steps, row, isAfterViolation)

@@ -12,6 +12,7 @@ import { checkHistory, type HistoryRow } from '../../../src/linearizability/read
 import { seeded } from '../../../src/sim/harness/seeded.ts'
 import { ClientHistory, historyOfClients } from '../../../src/sim/simulator/history.ts'
 import { citeOperations } from '../../../src/sim/simulator/history-evidence.ts'
+import { historyInvariants } from '../../../src/sim/simulator/history-invariants.ts'
 import { assertLinearizable } from '../../../src/sim/simulator/linearizable.ts'
 import { SetupError } from '../../../src/sim/simulator/setup-error.ts'
 import { check } from '../verdict.ts'
@@ -375,11 +376,49 @@ test('the evidence includes the operation that wrote the key, whichever it names
   ])
 })
 
+test.each([[[{ key: 'x', version: 1 }]], [{ key: 'x', version: 1 }], [{ version: 1 }]])(
+  'without a key, the condition %j is for the specification to judge',
+  (condition) => {
+    specify({ transact: (store: Store) => write(store, 'y', '1') })
+    const request = { op: 'transact', if: condition } as never
+    expect(verdictOf(inSequence(PUT, [request, changed(2, null)]))).toBe('linearizable')
+  },
+)
+
+test('without a key, an operation that writes nothing may report any version', () => {
+  specify({ clear: () => ({ kind: 'changed', previous: null }) })
+  const clear = { op: 'clear' } as never
+  const rows = inSequence([clear, changed(1, null)], [clear, changed(2, null)])
+  expect(verdictOf(rows)).toBe('linearizable')
+})
+
+test.each<[string, string[], ...[Request, Result?, true?][]]>([
+  ['a new version', [], [{ ...INCREMENT, key: 'y' }, changed(2, null)]],
+  ['an old version', ['Versions'], [{ ...INCREMENT, key: 'y' }, changed(1, null)]],
+  ['a stale read before it', [], [get('x'), found(1, '5'), true], [INCREMENT]],
+  [
+    'a stale read after it',
+    ['Stale Reads'],
+    [INCREMENT],
+    [get('x'), found(2, '?'), true],
+  ],
+])(
+  'with an added operation and %s, a pass leaves %j unchecked',
+  (_, names, ...calls) => {
+    specify(ADDED)
+    const rows = inSequence(PUT, ...calls)
+    expect(verdictOf(rows)).toBe('linearizable')
+    const isDecided = historyInvariants(rows)
+    expect(Object.keys(isDecided).filter((name) => !isDecided[name])).toEqual(names)
+  },
+)
+
 describe('a mistake in the tests is no violation', () => {
   test.each<[string, Record<string, unknown>, [Request, Result?, true?], RegExp]>([
     ['a new operation', {}, [INCREMENT], /operation increment.*specifications\.ts/],
     ['a cas', {}, [{ op: 'cas', key: 'x', value: '1' }], /operation cas/],
     ['a new field', {}, [{ ...PUT[0], ttl: 9 }], /ttl.*SPECIFICATIONS\.put/],
+    ['a negation', {}, [{ ...PUT[0], if: { not: { version: 1 } } }], /what if does/],
     ['a new result', {}, [PUT[0], { kind: 'full' }], /"full".*SPECIFICATIONS\.put/],
     [
       'a throw',

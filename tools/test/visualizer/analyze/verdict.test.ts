@@ -153,6 +153,13 @@ test('the invariants that the test checked are listed with those of the log', as
   expect(unchecked).not.toContain('Log Matching')
 })
 
+test('an invariant that the test could not decide is listed as unchecked', async () => {
+  const end = { ...PASS, checked: ['Linearizability'], unchecked: ['Stale Reads'] }
+  const { text } = await reportFor(logOf(start, leader(0, 1), end))
+  expect(text).toMatch(/Could not check: .*Stale Reads/)
+  expect(text).not.toMatch(/no violations: .*Stale Reads/)
+})
+
 test('a violation is expected only once the test has named its invariant', async () => {
   const note = { event: 'note', expects: ['Election Safety'], msg: 'a disk is cloned' }
   const split = (term: number) => [leader(0, term), leader(1, term)]

@@ -158,7 +158,9 @@ export class SidePanel {
       ...(analysis
         ? [
             coverage(
-              { ...analysis, ...(isSimulated && !analysis.unread && { unchecked: [] }) },
+              isSimulated && !analysis.unread
+                ? { ...analysis, unchecked: analysis.undecided ?? [] }
+                : analysis,
               timeline.header,
             ),
           ]

@@ -72,6 +72,15 @@ test.each<[string, object[], string[]]>([
   expect(groups.filter((group) => !group.includes('Not checked'))).toEqual(expected)
 })
 
+test('a simulated run lists only what the test itself left unchecked', async () => {
+  const start = { ...START, part: 'part5', network: 'simulated' }
+  const log = logOf(start, LEADER, { ...PASS, unchecked: ['Stale Reads'] })
+  const page = await open(await writeTimelinePage('undecided', log))
+  expect(await page.locator('.coverage').innerText()).toMatch(
+    /Not checked[^\n]*\s+Stale Reads\s*$/,
+  )
+})
+
 test('a long list of invariants that held is folded', async () => {
   const checked = ['My First', 'My Second', 'My Third']
   const log = logOf({ ...START, checked }, LEADER, PASS)
