@@ -4,7 +4,7 @@
  */
 import { beforeEach, expect } from 'vitest'
 import { type KeyValueClient, NotDone, UnknownOutcome } from '../src/client.ts'
-import type { Operation } from '../src/kv.ts'
+import { MAX_VALUE_BYTES, type Operation } from '../src/kv.ts'
 import { type Entry, Sessions } from '../src/sessions.ts'
 import { type Harness, scenario } from './harness.ts'
 
@@ -41,6 +41,8 @@ beforeEach(() => {
 
 scenario('transactions 1: one entry writes several keys', 3, async (h) => {
   const client = h.client()
+  // Writing the value that a key already has is still a write.
+  await client.put('x', '1')
   expect(await transact(client, {}, { x: '1', y: '2' })).toBe(true)
   const { id } = await h.checkSingleLeader()
   const version = h.report(id).lastApplied
@@ -85,6 +87,7 @@ scenario('transactions 4: one invalid key or value rejects it whole', 3, async (
   const invalid: Record<string, Operation> = {
     'an empty key to write': txn({}, { x: '1', '': '2' }),
     'a long key to compare': txn({ x: null, [tooLong]: null }, { x: '1' }),
+    'a long value': txn({}, { x: '1', y: 'v'.repeat(MAX_VALUE_BYTES + 1) }),
     'half of a surrogate pair as a value': txn({}, { x: '1', y: '\ud800' }),
   }
   for (const [name, operation] of Object.entries(invalid)) {
@@ -98,7 +101,19 @@ scenario('transactions 4: one invalid key or value rejects it whole', 3, async (
   expect(await contents(client)).toEqual({})
 })
 
-scenario('transactions 5: of two that conflict, one succeeds', 3, async (h) => {
+scenario(
+  'transactions 5: what it writes counts in bytes toward the limit',
+  3,
+  async (h) => {
+    const client = h.client()
+    const half = 'é'.repeat(MAX_VALUE_BYTES / 4)
+    await transact(client, {}, { x: half })
+    const { kind } = await client.execute({ op: 'append', key: 'x', value: `${half}!` })
+    expect(kind, 'an append that ends one byte past the limit').toBe('too long')
+  },
+)
+
+scenario('transactions 6: of two that conflict, one succeeds', 3, async (h) => {
   const [a, b] = [h.client(), h.client()]
   await a.put('x', 'free')
   await b.put('y', 'free') // Now both have a session, and know the leader.
@@ -128,14 +143,14 @@ async function retryAfterPut(h: Harness, compare: Values, write: Values) {
   return { succeeded, store: await contents(other) }
 }
 
-scenario('transactions 6: a retry does not write again', 3, async (h) => {
+scenario('transactions 7: a retry does not write again', 3, async (h) => {
   expect(await retryAfterPut(h, {}, { x: '1', y: '1' })).toEqual({
     succeeded: true,
     store: { x: '5', y: '1' },
   })
 })
 
-scenario('transactions 7: a retry does not compare again', 3, async (h) => {
+scenario('transactions 8: a retry does not compare again', 3, async (h) => {
   expect(await retryAfterPut(h, { x: '5' }, { y: '1' })).toEqual({
     succeeded: false,
     store: { x: '5', y: '0' },
@@ -143,7 +158,7 @@ scenario('transactions 7: a retry does not compare again', 3, async (h) => {
 })
 
 scenario(
-  'transactions 8: transfers keep the total while leaders crash',
+  'transactions 9: transfers keep the total while leaders crash',
   3,
   async (h) => {
     await transact(h.client(), {}, { a: '100', b: '100', moves: '0' })

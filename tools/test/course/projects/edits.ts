@@ -178,6 +178,13 @@ const transactions: Project = {
   name: 'transactions',
   part: 'part5',
   bugs: {
+    'an unchanged value keeps its version': [
+      1,
+      kv(
+        '+      if (matches({ key, value })) continue',
+        '       if (value === null) this.stored.delete(key)',
+      ),
+    ],
     'one matching key is enough': [
       2,
       kv(
@@ -200,8 +207,15 @@ const transactions: Project = {
         '+  for (const { key, value } of write) {',
       ),
     ],
-    'the leader compares, and logs only the writes': [
+    'a value is measured in characters': [
       5,
+      kv(
+        '-      else this.stored.set(key, { value, bytes: bytesOf(value), version: index })',
+        '+      else this.stored.set(key, { value, bytes: value.length, version: index })',
+      ),
+    ],
+    'the leader compares, and logs only the writes': [
+      6,
       service(
         "+    if (request.op === 'txn') {",
         '+      const { store } = this.machine',
@@ -212,14 +226,14 @@ const transactions: Project = {
       ),
     ],
     'a transaction bypasses its session': [
-      6,
+      7,
       sessions(
         "+    if (entry.op === 'txn') return this.store.apply(entry, index)",
         '     if (!entry.session) return this.store.apply(entry, index)',
       ),
     ],
     'a failure is not cached': [
-      7,
+      8,
       sessions(
         '     const result = this.store.apply(change, index)',
         "+    if (result.kind === 'txn' && !result.succeeded) return result",
