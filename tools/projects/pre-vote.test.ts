@@ -63,6 +63,37 @@ async function crashLeaderWithOneBehind(h: Harness) {
   return { leader, fresh, stale }
 }
 
+type Handler = (args: unknown, send: (reply: unknown) => void) => unknown
+
+/**
+ * Holds back these servers' replies to every RPC but AppendEntries, until `end`.
+ * `repeat` delivers a request again, and `answer` sends its reply.
+ */
+function holdReplies(h: Harness, ids: readonly number[]) {
+  const held: { repeat(): void; answer(): void }[] = []
+  let isHolding = true
+  const names = Object.values(part.rpcs).filter((name) => name !== 'appendEntries')
+  for (const id of ids) {
+    const server = h.consensus(id) as unknown as Record<string, Handler>
+    for (const name of names) {
+      const handle = (server[name] as Handler).bind(server)
+      server[name] = (args, send) => {
+        const reply = handle(args, send)
+        if (!isHolding) return reply
+        h.consensus(id).trace('note', 'the test holds back the reply')
+        held.push({ repeat: () => handle(args, () => {}), answer: () => send(reply) })
+        return null
+      }
+    }
+  }
+  const end = () => {
+    isHolding = false
+    expect(held, 'the pre-vote requests').not.toEqual([])
+    return held
+  }
+  return { end }
+}
+
 scenario('pre-vote 1: an isolated server keeps its term', 3, async (h) => {
   const { leader, a } = await elect(h)
   h.disconnectPeer(a)
@@ -139,7 +170,51 @@ scenario('pre-vote 7: the only server that can win learns the term', 3, async (h
 })
 
 scenario(
-  'pre-vote 8: a minority keeps its term, though messages are duplicated',
+  'pre-vote 8: a yes that comes after a heartbeat starts no election',
+  3,
+  async (h) => {
+    const { leader, a, b } = await elect(h)
+    const holding = holdReplies(h, [a, b])
+    h.pausePeer(leader.id)
+    await h.sleepMs(TIMEOUTS_MS)
+    h.resumePeer(leader.id)
+    await h.sleepMs(HEARTBEATS_MS)
+    // If you have added CheckQuorum, the leader is gone, and an election is right.
+    if (!h.report(leader.id).isLeader && h.report(leader.id).term === leader.term) return
+    for (const { answer } of holding.end()) answer()
+    await h.sleepMs(HEARTBEATS_MS)
+    expectUndisturbed(h, leader)
+  },
+  SIMULATED,
+)
+
+scenario(
+  'pre-vote 9: answering does not keep a server from campaigning',
+  3,
+  async (h) => {
+    const { leader, a: asker, b: voter } = await elect(h)
+    const holding = holdReplies(h, [voter])
+    h.peerDropCallsAfterN(voter, 0)
+    await h.crashPeer(leader.id)
+    await h.sleepMs(TIMEOUTS_MS)
+    h.peerDropCallsAfterN(asker, 0)
+    // Lets the asker's last request arrive.
+    await h.sleepMs(HEARTBEATS_MS)
+    const request = holding.end().at(-1)
+    h.peerDontDropCalls(voter)
+    for (let ms = 0; ms < TIMEOUTS_MS; ms += 50) {
+      request?.repeat()
+      await h.sleepMs(50)
+    }
+    expect(h.report(voter).role, 'the role of a server that is asked often').toBe(
+      'Leader',
+    )
+  },
+  SIMULATED,
+)
+
+scenario(
+  'pre-vote 10: a minority keeps its term, though messages are duplicated',
   5,
   async (h) => {
     const { leader, a, b } = await elect(h)
@@ -153,7 +228,7 @@ scenario(
 )
 
 scenario(
-  'pre-vote 9: the cluster outlives its leaders on an unreliable network',
+  'pre-vote 11: the cluster outlives its leaders on an unreliable network',
   5,
   async (h) => {
     for (let round = 1; round <= 5; round += 1) {

@@ -75,8 +75,16 @@ const preVote: Project = {
         '         if (reply.voteGranted) count(peer.id)',
       ),
     ],
+    'a heartbeat does not end the round': [8, raft('-    this.preVotes = null')],
+    'a yes resets the timer': [
+      9,
+      raft(
+        '       !this.hasLeader()',
+        '+    if (voteGranted) this.resetElectionTimer()',
+      ),
+    ],
     'a duplicated yes counts twice': [
-      8,
+      10,
       raft(
         '-        if (reply.voteGranted) count(peer.id)',
         '+        if (reply.voteGranted) count(-preVotes.size)',
