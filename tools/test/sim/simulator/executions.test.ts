@@ -7,6 +7,7 @@ import { KeyValueStore as Store5 } from '../../../../part5/src/kv.ts'
 import { KeyValueService as Service5 } from '../../../../part5/src/service.ts'
 import { Sessions as Sessions5 } from '../../../../part5/src/sessions.ts'
 import { part as part5 } from '../../../../part5/test/lab.ts'
+import { ExecutionWatcher } from '../../../../part5/test/support/executions.ts'
 import { KeyValueStore as Store7 } from '../../../../part7/src/kv.ts'
 import { KeyValueService as Service7 } from '../../../../part7/src/service.ts'
 import { Sessions as Sessions7 } from '../../../../part7/src/sessions.ts'
@@ -250,3 +251,43 @@ test.for(CASES)(
   { tags: ['slow', 'exhaustive'] },
   ([part, wiring]) => check(part, wiring, 300),
 )
+
+const VALUE = { value: '', bytes: 0, version: 1 }
+
+test.for<[string, string, (stored: Store['stored']) => unknown]>([
+  ['overwrites a key', 'changed', (stored) => stored.set('a', VALUE)],
+  ['only deletes', 'changed', (stored) => stored.deleteRange('a', 'z', true)],
+  ['only says so', 'changed', () => ({ kind: 'changed' })],
+  ['deletes nothing', 'unchanged', (stored) => stored.delete('b')],
+])('an operation that %s leaves the store %s', ([, effect, work]) => {
+  const sessions = new Sessions5()
+  Object(sessions.store).stored.set('a', VALUE)
+  patch<Store, []>(Store5, 'apply', function () {
+    return work(this.stored)
+  })
+  const request = { op: 'delete', key: 'decoy' } as const
+  const watcher = new ExecutionWatcher()
+  watcher.observe({ sessions }, request, () => sessions.apply(request, 2, 1))
+  expect(watcher.last?.effect).toBe(effect)
+})
+
+test('the invariant counts as checked only once an operation has a session', () => {
+  let checked: readonly string[] = []
+  const simulation = new Simulation({
+    part: part5,
+    size: 1,
+    seed: 1,
+    logger(clock, names) {
+      checked = names
+      return testLogger({ write() {} }, 'checked', clock)
+    },
+  })
+  simulation.startAll()
+  simulation.advance(400)
+  const isCheckedAfter = (fields: object) => {
+    simulation.submit(0, JSON.stringify({ op: 'delete', key: 'a', ...fields }))
+    simulation.advance(10)
+    return checked.includes('Carried Out Once')
+  }
+  expect([{}, { session: [2, 1, 0] }].map(isCheckedAfter)).toEqual([false, true])
+})
