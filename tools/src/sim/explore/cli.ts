@@ -295,11 +295,11 @@ function toJson(
   speed: SearchSpeed,
   findings: Finding[],
 ): object {
-  const { seeds, events } = tally
+  const { seeds, events, reached, unchecked } = tally
   const violations = findings.map(({ foundWithSeed: seed, violation, replay }) => {
     return { seed, ...violation, replay }
   })
-  return { part, seeds, events, ...speed, reached: tally.reached, violations }
+  return { part, seeds, events, ...speed, reached, unchecked, violations }
 }
 
 async function explainFinding(finding: Finding, options: ExploreOptions): Promise<void> {
@@ -315,7 +315,11 @@ function printOtherSeeds(name: string, [, ...others]: readonly Finding[]): void 
     printRow(`  ${foundWithSeed}  `, violation.message)
 }
 
-function printVerdict(name: string, { seeds, found }: Tally): void {
+function printVerdict(name: string, { seeds, found, unchecked }: Tally): void {
+  for (const [invariant, count] of Object.entries(unchecked)) {
+    const where = `${pluralize(count, 'seed')}; see docs/invariants.md#operations-that-you-add`
+    printLine(`${invariant} was not checked in ${where}`)
+  }
   if (found.length > 0) printLine('')
   const summary = found.length > 0 ? `${found.length} failed` : 'no violations'
   printLine(colorize('bold', `${name}: ${pluralize(seeds, 'seed')}, ${summary}`))

@@ -116,6 +116,14 @@ describe.each(PROJECTS)('$name', ({ name, part, bugs, designs }) => {
     },
   )
 
+  if (part === 'part5')
+    test('the explorer lists what it could not check', EXHAUSTIVE, async () => {
+      const explore = () => expectSuccess('npm run -s explore -- part5 --seeds 20')
+      expect(await explore()).not.toContain('not checked')
+      await solve()
+      expect(await explore()).toMatch(/^Stale Reads was not checked in \d+ seeds?;/m)
+    })
+
   for (const [bug, [number, ...edits]] of Object.entries(bugs)) {
     test(`test ${number} catches a bug: ${bug}`, EXHAUSTIVE, async () => {
       await solve(edits)

@@ -2,6 +2,7 @@ import type { Logger } from 'pino'
 import { playTrace } from '../../model-check/trace-player.ts'
 import { asException, evidenceOf } from '../../simulator/evidence.ts'
 import { injectFault, retargetFault } from '../../simulator/faults/index.ts'
+import { historyInvariants } from '../../simulator/history-invariants.ts'
 import {
   type Clock,
   InvariantViolation,
@@ -51,6 +52,8 @@ export interface ScheduleOutcome {
   readonly stack?: string | undefined
   /** The error behind the violation, which has its evidence. */
   readonly error?: unknown
+  /** The invariants that the clients' history left undecided. */
+  readonly unchecked?: readonly string[]
 }
 
 type CreateLogger = (clock: Clock, checked: readonly string[]) => Logger
@@ -85,7 +88,10 @@ async function executeSchedule(
     const run = new ScheduleRun(part, schedule, createLogger)
     const failure =
       (await run.run()) ?? fileFailure(part, schedule) ?? (await uncaughtFailure())
-    return outcomeOf(failure, run.simulation.clock.now(), run.events)
+    const { clock, history } = run.simulation
+    const isDecided = failure ? {} : historyInvariants(history.clients.rows)
+    const unchecked = Object.keys(isDecided).filter((name) => !isDecided[name])
+    return { ...outcomeOf(failure, clock.now(), run.events), unchecked }
   } finally {
     unwatchUncaughtErrors()
   }

@@ -194,6 +194,7 @@ const EMPTY_TALLY: Tally = {
   events: 0,
   found: [],
   reached: {},
+  unchecked: {},
 }
 
 /** Merges the results of several shards. */
@@ -208,11 +209,12 @@ function addTallies(a: Tally, b: Tally): Tally {
     simulatedMs: a.simulatedMs + b.simulatedMs,
     events: a.events + b.events,
     found: [...a.found, ...b.found].sort((x, y) => x.seed - y.seed),
-    reached: addCoverage(a.reached, b.reached),
+    reached: addCounts(a.reached, b.reached),
+    unchecked: addCounts(a.unchecked, b.unchecked),
   }
 }
 
-function addCoverage(a: Tally['reached'], b: Tally['reached']): Record<string, number> {
+function addCounts(a: Tally['reached'], b: Tally['reached']): Record<string, number> {
   const total: Record<string, number> = { ...a }
   for (const name in b) total[name] = (total[name] ?? 0) + (b[name] ?? 0)
   return total

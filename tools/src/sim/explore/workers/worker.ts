@@ -48,6 +48,8 @@ export interface Tally {
   readonly found: readonly FailingSeed[]
   /** How often each coverage goal was reached, by name. */
   readonly reached: Readonly<Record<string, number>>
+  /** How many seeds left each invariant undecided. */
+  readonly unchecked: Readonly<Record<string, number>>
   /** In a worker's reply, the part's first calls to the muted console. */
   readonly mutedCalls?: readonly MutedCall[]
 }
@@ -81,6 +83,7 @@ async function runSeeds(batch: Batch): Promise<Tally> {
   }
   const { part } = cachedPart
   const failingSeeds: FailingSeed[] = []
+  const unchecked: Record<string, number> = {}
   let seeds = 0
   let simulatedMs = 0
   let events = 0
@@ -96,10 +99,13 @@ async function runSeeds(batch: Batch): Promise<Tally> {
     seeds += 1
     simulatedMs += outcome.simulatedMs
     events += outcome.events
+    for (const name of outcome.unchecked ?? [])
+      unchecked[name] = (unchecked[name] ?? 0) + 1
     const { violation } = outcome
     const hasInfiniteLoop = countAborts() > abortsBefore
     if (violation)
       failingSeeds.push({ seed, violation, ...(hasInfiniteLoop && { hasInfiniteLoop }) })
   }
-  return { seeds, simulatedMs, events, found: failingSeeds, reached: takeCoverage(part) }
+  const reached = takeCoverage(part)
+  return { seeds, simulatedMs, events, found: failingSeeds, reached, unchecked }
 }
