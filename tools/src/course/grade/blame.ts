@@ -91,25 +91,21 @@ export async function hintFor(
   return withRuleTests(trials, fromSolution, async (ruleTrials, failures) => {
     if (failures.length === 0) return directHint
     const names = failures.map(({ name }) => name)
-    const patchedRun = await ruleTrials.runTests(
-      names,
-      [...fromSolution, ...replaced],
-      1,
-    )
-    if (patchedRun.kind === 'stopped') return directHint
-    const hints = failures
-      .filter(({ name }) => !patchedRun.failures.some((each) => each.name === name))
-      .map(({ name, errors: [error] }) => {
-        const hint = findHint(trials.location, suspects, { name, error })
-        return hint && { hint, name }
-      })
-    const other = hints.find((each) => each?.hint.description)
-    if (!other) return directHint
-    const { hint, name } = other
-    // The other test may be about another bug, so a known requirement comes first.
-    return !isVague && directHint.isForRequirement && !hint.isGeneral
-      ? { ...directHint, note: `This code also fails “${name}”: ${hint.description}.` }
-      : { ...hint, note: `The advice comes from “${name}”, which this code fails too.` }
+    const patched = await ruleTrials.runTests(names, [...fromSolution, ...replaced], 1)
+    if (patched.kind === 'stopped') return directHint
+    for (const { name, errors } of failures) {
+      if (patched.failures.some((each) => each.name === name)) continue
+      const hint = findHint(trials.location, suspects, { name, error: errors[0] })
+      if (!hint?.description) continue
+      // The other test may be about another bug, so a known requirement comes first.
+      return !isVague && directHint.isForRequirement && !hint.isGeneral
+        ? { ...directHint, note: `This code also fails “${name}”: ${hint.description}.` }
+        : {
+            ...hint,
+            note: `The advice comes from “${name}”, which this code fails too.`,
+          }
+    }
+    return directHint
   })
 }
 
