@@ -51,6 +51,7 @@ test.each([
   ['part5', 'resetElectionTimer', 'no election may start before', /wait one more/],
   ['part2', 'requestVote', 'does not vote again', /server 0 is falsy/],
   ['part3', 'requestVote', 'Election Safety', /one vote per term, and persist/],
+  ['part6', 'takeSnapshot', 'the new log has the entries', /last applied entry/],
 ])('%s, %s: the hint for “%s”', (part, method, name, hint) => {
   expect(hintFor(part, [method], name)?.description).toMatch(hint)
 })
