@@ -90,6 +90,8 @@ const planSchema = z.strictObject({
         why: z.string(),
         /** What to review if no requirement matches a failure of these methods. */
         read: topicSchema.omit({ when: true }).optional(),
+        /** A regular expression for its names in our code, if a method has several. */
+        code: z.string().optional(),
       }),
     )
     .optional(),

@@ -1,13 +1,15 @@
 /** Picks the hint for a bug: which method, what it does wrong, and why that matters. */
+import { join } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
 import { failingLine, type TestError } from '../dotest/failure.ts'
 import { addedCodeUsedBy, type ExerciseLocation } from '../exercise/added-code.ts'
 import { findMethod } from '../exercise/editing/sources.ts'
 import {
+  helperSymbols,
   type KnownBug,
   parseSymbol,
   plansUpTo,
-  readPlan,
+  type SymbolToWrite,
   shortName,
   updatesFor,
 } from '../exercise/plan.ts'
@@ -43,6 +45,8 @@ export type Requirement = NonNullable<BugHint['read']> & {
 }
 
 const CRASH_ERROR_NAME = /^(Type|Reference|Range)Error$/
+const IGNORED_CODE = /\/\/.*|`.*`|\b(if|else|const|let|return)\b/g
+const CLAUSE_BOUNDARY = /[\n,;{}]|&&|\|\||=>|\) +(?=\w)/
 
 /** A failed test or a violated invariant. */
 export interface Symptom {
@@ -71,31 +75,34 @@ function hintForMethod(
 ): BugHint {
   const { root, part, exercise, folder } = location
   const symptomSummary = symptomText(root, symptom)
-  const candidates = exercisesAssigning(root, part, method, symptom.name)
+  const candidates = assignmentsOf(root, part, method, symptom.name)
+  const { update, since } = suspectUpdate(location, method, candidates)
   const matchesSymptom = ({ when }: KnownBug) =>
     new RegExp(when, 's').test(symptomSummary)
   // These have tests of their own, so the test's name counts even after a crash.
-  const generalBug = bugsOfAnyMethod(root, part).find(({ when }) =>
-    new RegExp(when, 's').test(`${symptom.name}\n${symptomSummary}`),
-  )
+  const generalBug = plansUpTo(root, part)
+    .filter(({ part }) => part >= since)
+    .flatMap(({ part, plan }) => (plan.mistakes ?? []).map((bug) => ({ ...bug, part })))
+    .find(({ when }) => new RegExp(when, 's').test(`${symptom.name}\n${symptomSummary}`))
   // A method that a later part adds isn't what an earlier part's requirement is about.
-  const tested = findRequirement(location, symptom, candidates.at(-1)?.part)
+  const tested = findRequirement(location, symptom, since || candidates.at(-1)?.part)
   // Nor do an earlier part's known bugs explain the tests of a later one.
   const isAssertion = symptom.error && !symptom.error.invariant
   const withKnownBug = candidates
-    .filter(({ part }) => !isAssertion || part >= (tested?.part ?? ''))
+    .filter(({ part }) => part >= ((isAssertion && tested?.part) || since))
     .find(({ mistakes: knownBugs = [] }) => knownBugs.some(matchesSymptom))
   // Methods from an earlier part are explained there.
-  const owningExercise =
-    generalBug ?? withKnownBug ?? candidates.find(({ topic }) => topic) ?? candidates[0]
+  const owningExercise = withKnownBug ?? candidates.find((e) => e.topic) ?? candidates[0]
   const knownBug = generalBug ?? withKnownBug?.mistakes?.find(matchesSymptom)
   const requirement = knownBug ? undefined : tested
   const isExplained = knownBug || owningExercise?.part === part
-  const fallback =
-    requirement ?? (isExplained ? undefined : updateOf(location, method, owningExercise))
-  const reading = fallback ?? owningExercise
+  const fallback = requirement ?? (isExplained ? undefined : update)
+  const reading = generalBug ?? fallback ?? owningExercise
   // A method's reason explains its known bugs, and may have nothing to do with this one.
   const isReasonRelevant = knownBug || fallback || !owningExercise?.mistakes
+  const reason = isReasonRelevant && (knownBug?.reason ?? reading?.reason)
+  // The code leaves open whose bug it is, so mention the update too.
+  const caveat = reading && update && update.part > reading.part && update.reason
   const { file, line } = findMethod(folder, method)
   const { helpers, callees, sharers } = addedCodeUsedBy(location, method)
   return {
@@ -108,7 +115,7 @@ function hintForMethod(
     read: reading ? { ...reading, chapter: knownBug?.chapter ?? reading.chapter } : null,
     isForRequirement: requirement !== undefined,
     isGeneral: generalBug !== undefined,
-    reason: isReasonRelevant ? (knownBug?.reason ?? reading?.reason ?? '') : '',
+    reason: [reason, caveat].filter(Boolean).join(' '),
   }
 }
 
@@ -127,27 +134,51 @@ export function findRequirement(
     .find(({ when }) => new RegExp(when).test(text))
 }
 
-/** Where this part explains its change to a method from an earlier exercise. */
-function updateOf(
-  { root, part }: ExerciseLocation,
+/**
+ * A bug in an update fails earlier parts' tests too, so only the code can locate it. Each
+ * of our clauses that the student lacks dates from the first version with all its names.
+ * If the oldest is from an update, `since` is that part, which rules out earlier advice.
+ */
+function suspectUpdate(
+  { root, part, folder }: ExerciseLocation,
   method: string,
-  original: Requirement | undefined,
-): Requirement | undefined {
-  const updates = updatesFor(readPlan(root, part), parseSymbol(method).name)
-  const reason = [
-    'This part changes the method.',
-    ...updates.map(({ why }) => why),
-  ].join(' ')
-  const [update] = updates
-  const read = update?.read ? { ...update.read, part } : original
-  return update && read && { ...read, reason }
+  assigned: readonly (SymbolToWrite & Requirement)[],
+): { since: string; update?: Requirement | undefined } {
+  const symbols = [method, ...assigned.flatMap(helperSymbols)]
+  const theirs = clausesOf(folder, symbols)
+  const isMissing = (clause: string) => !theirs.includes(clause)
+  const versions = plansUpTo(root, part)
+    .map(({ part, plan }) => ({ part, all: updatesFor(plan, parseSymbol(method).name) }))
+    .filter(({ part, all }) => all.length > 0 || assigned.some((e) => e.part === part))
+    .map((each) => ({ ...each, ours: clausesOf(join(root, each.part), symbols) }))
+  const missing = versions[0]?.ours.filter(isMissing) ?? []
+  // A version that the student has in full clears the earlier ones too.
+  const intact = versions.find(({ ours }) => !ours.some(isMissing))
+  const differing = versions.filter(({ part }) => part > (intact?.part ?? ''))
+  const origins = missing.map((each) => differing.findLast((v) => covers(v.ours, each)))
+  const earliest = versions.findLast((version) => origins.includes(version))
+  const latest = versions.find((version) => origins.includes(version)) ?? versions[0]
+  const since = earliest?.all[0] ? earliest.part : ''
+  if (!latest?.all[0]) return { since }
+  const named = latest.all.filter(({ code }) => code && missing.join().match(code))
+  const updates = named.length > 0 ? named : latest.all
+  const read = updates[0]?.read ? { ...updates[0].read, part: latest.part } : assigned[0]
+  const whys = updates.map(({ why }) => why).join(' ')
+  const reason = `${latest.part.replace('part', 'Part ')} changes the method. ${whys}`
+  return { since, update: read && { ...read, reason } }
 }
 
-/** Each is shaped like an exercise that knows only this bug. */
-function bugsOfAnyMethod(root: string, part: string) {
-  return plansUpTo(root, part).flatMap(({ part, plan: { mistakes = [] } }) =>
-    mistakes.map((bug) => ({ ...bug, part, mistakes: [bug] })),
-  )
+/** Whether the clause has names, all of which occur in the version. */
+function covers(version: readonly string[], clause: string): boolean | undefined {
+  return clause.match(/\w+/g)?.every((n) => version.join(' ').split(' ').includes(n))
+}
+
+/** The methods' conditions, calls and arguments, without layout, comments or messages. */
+function clausesOf(folder: string, symbols: readonly string[]): string[] {
+  return symbols
+    .map((symbol) => findMethod(folder, symbol).body ?? '')
+    .flatMap((body) => body.replaceAll(IGNORED_CODE, '').split(CLAUSE_BOUNDARY))
+    .flatMap((clause) => clause.match(/\w+|[^\s\w()'"#]/g)?.join(' ') ?? [])
 }
 
 /** The text that hints match against: the test's name, error and failing line. */
@@ -167,12 +198,7 @@ function symptomText(root: string, { name, error }: Symptom): string {
  * The exercises that assign the method: this part's first, then earlier ones. Each names
  * the section on the failed test's topic, or else the one on the method.
  */
-function exercisesAssigning(
-  root: string,
-  part: string,
-  method: string,
-  testName: string,
-) {
+function assignmentsOf(root: string, part: string, method: string, testName: string) {
   return plansUpTo(root, part).flatMap(({ part, plan }) =>
     plan.stages.flatMap(({ write, chapter, topics = [] }) =>
       write
