@@ -137,7 +137,7 @@ export function findRequirement(
 /**
  * A bug in an update fails earlier parts' tests too, so only the code can locate it. Each
  * of our clauses that the student lacks dates from the first version with all its names.
- * If the oldest is from an update, `since` is that part, which rules out earlier advice.
+ * If an update is to blame, `since` is its part, which rules out earlier advice.
  */
 function suspectUpdate(
   { root, part, folder }: ExerciseLocation,
@@ -158,7 +158,9 @@ function suspectUpdate(
   const origins = missing.map((each) => differing.findLast((v) => covers(v.ours, each)))
   const earliest = versions.findLast((version) => origins.includes(version))
   const latest = versions.find((version) => origins.includes(version)) ?? versions[0]
-  const since = earliest?.all[0] ? earliest.part : ''
+  // Code in the student's own style lacks old clauses too, but was graded in earlier parts.
+  const blamed = latest?.part === part && origins.includes(latest) ? latest : earliest
+  const since = blamed?.all[0] ? blamed.part : ''
   if (!latest?.all[0]) return { since }
   const named = latest.all.filter(({ code }) => code && missing.join().match(code))
   const updates = named.length > 0 ? named : latest.all

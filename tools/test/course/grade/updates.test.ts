@@ -78,6 +78,14 @@ describe.each(UPDATES)('$part, $name', ({ part, previous, symbol, name }) => {
     }
   })
 
+  test('nor does a method that is all in its own style', options, () => {
+    const [before, after] = [bodyIn(previous, symbol), bodyIn(part, symbol)]
+    if (before === after || after === '') return
+    const folder = solutionWithBody(part, symbol, '{ void 0 }')
+    for (const symptom of knownBugSymptoms(previous, symbol))
+      expect(hintFor(part, folder, symbol, symptom)?.description, symptom).toBeNull()
+  })
+
   test('a bug in an older line keeps its advice', options, () => {
     const [symptom] = knownBugSymptoms(previous, symbol)
     if (symptom === undefined) return
@@ -87,7 +95,9 @@ describe.each(UPDATES)('$part, $name', ({ part, previous, symbol, name }) => {
     const older = bodyIn(read?.part as string, symbol).split('\n')
     for (const [i, line] of lines.entries()) {
       if (!older.includes(line) || !/^ *(if |this\.).*[\w)]$/.test(line)) continue
-      const folder = solutionWithBody(part, symbol, lines.with(i, ';').join('\n'))
+      // An `else` may follow.
+      const without = lines.with(i, line.includes(' if (') ? 'if (0) {}' : ';')
+      const folder = solutionWithBody(part, symbol, without.join('\n'))
       const hint = hintFor(part, folder, symbol, symptom)
       expect(hint, line).toMatchObject({ description, read })
     }
@@ -98,7 +108,7 @@ const CAMPAIGN_CHECK = quote('part7', 'this.voteRequest !== args')
 const GRANTED_CHECK = quote('part7', 'if (!reply.voteGranted) return')
 const VOTE_TEST = 'a candidate needs a majority of votes to become leader'
 
-test('an update is mentioned only if the code leaves it in doubt', () => {
+test('an update gets the blame unless its code is intact', () => {
   const hintWith = (...edits: [string, string][]) =>
     hintFor('part7', solutionWith('part7', ...edits), `${RAFT}onVoteReply`, VOTE_TEST)
   const newBug: [string, string] = [
@@ -106,15 +116,19 @@ test('an update is mentioned only if the code leaves it in doubt', () => {
     'this.voteRequest?.term !== args.term',
   ]
   const oldBug: [string, string] = [GRANTED_CHECK, '']
-  expect(hintWith(newBug)).toMatchObject({
-    description: null,
-    read: { part: 'part7', chapter: 'Pre-vote' },
-  })
+  // Part 1 says to compare terms, which here is the very bug.
+  const restyled: [string, string] = [
+    GRANTED_CHECK,
+    'if (reply.voteGranted !== true) return',
+  ]
+  for (const hint of [hintWith(newBug), hintWith(newBug, restyled)]) {
+    expect(hint).toMatchObject({
+      description: null,
+      read: { part: 'part7', chapter: 'Pre-vote' },
+    })
+  }
   expect(hintWith(oldBug)?.reason).not.toContain('pre-vote')
-  expect(hintWith(oldBug, newBug)).toMatchObject({
-    description: expect.stringContaining('only if it was granted'),
-    reason: expect.stringContaining('Part 7 changes the method. A pre-vote'),
-  })
+  expect(hintWith(oldBug)?.description).toContain('only if it was granted')
 })
 
 test.each([
