@@ -84,7 +84,7 @@ test('the same puzzle and seed produce the same run', async () => {
   const firstRun = await runPuzzle(args)
   const log = () => readFileSync(join(scratch.folder, firstRun.json().log), 'utf8')
   const before = log()
-  scratch.run(`rm -r puzzles/${secondPuzzle.number}`)
+  await scratch.run(`rm -r puzzles/${secondPuzzle.number}`)
   expect((await runPuzzle(args)).output).toBe(firstRun.output)
   expect(log()).toBe(before)
 })
