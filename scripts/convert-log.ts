@@ -1,5 +1,5 @@
 /**
- * Converts a part 3 log from format 1, whose records had no length field, to format 2.
+ * Converts a part 3 log from format 1, whose records had no length field, to today's.
  * The original is kept as a backup: `node --import tsx scripts/convert-log.ts FILE`
  */
 import { existsSync, readFileSync, renameSync } from 'node:fs'
@@ -18,7 +18,7 @@ const [file = ''] = process.argv.slice(2)
 try {
   if (file === '')
     throw new Error('usage: node --import tsx scripts/convert-log.ts FILE')
-  const [backupFile, convertedFile] = [`${file}.format-1`, `${file}.format-2`]
+  const [backupFile, convertedFile] = [`${file}.format-1`, `${file}.converted`]
   for (const name of [backupFile, convertedFile]) {
     if (existsSync(name)) throw new Error(`${name} already exists; move it away`)
   }

@@ -130,7 +130,7 @@ function eventLoopTurns(): string[] {
 function logRecords(): string[] {
   const out: string[] = []
   const records = [
-    '{"format":2,"term":1,"votedFor":0}',
+    '{"format":3,"term":1,"votedFor":0}',
     '{"index":1,"term":1,"command":"x=1"}',
     '{"index":2,"term":1,"command":"y=2"}',
   ]
