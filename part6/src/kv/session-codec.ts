@@ -1,5 +1,5 @@
 /** Client requests as they appear in the log: their types, encoding and fingerprint. */
-import type { Operation, Read } from '../kv.ts'
+import type { Operation, Read, Result } from '../kv.ts'
 
 /** Identifies an operation by client ID and sequence number, across all its retries. */
 export type OperationNumber = readonly [
@@ -62,6 +62,36 @@ export function fingerprint(change: Change): number {
     hash ^= hashOf(toSortedJson(field), hashOf(name, FNV_OFFSET_BASIS))
   }
   return hash >>> 0
+}
+
+/** A shorter value is hashed at once, since keeping its operation would cost more. */
+const MIN_DEFERRED_LENGTH = 1_000
+
+/**
+ * A response to cache, with its operation's fingerprint. Hashing a long value costs more
+ * than storing it, so we keep the operation until a retry or a snapshot needs the hash.
+ * Most responses are acknowledged before that. The next snapshot releases the remaining
+ * operations, so they take no more memory than the log does.
+ */
+export class NewResponse {
+  readonly result: Result
+  private changeOrHash: Change | number
+
+  constructor(change: Change, execute: () => Result) {
+    const { value } = change as { readonly value?: unknown }
+    const isLong = typeof value === 'string' && value.length >= MIN_DEFERRED_LENGTH
+    // A copy, because a store may keep the operation's objects and modify them.
+    this.changeOrHash = isLong
+      ? { ...JSON.parse(JSON.stringify({ ...change, value: '' })), value }
+      : fingerprint(change)
+    this.result = execute()
+  }
+
+  get opFingerprint(): number {
+    if (typeof this.changeOrHash !== 'number')
+      this.changeOrHash = fingerprint(this.changeOrHash)
+    return this.changeOrHash
+  }
 }
 
 const NOT_HASHED: Record<'session' | keyof ServerFields, true> = {
