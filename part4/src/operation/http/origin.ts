@@ -69,7 +69,7 @@ function preflightReply(origin: string): Reply {
   const headers = {
     ...corsHeaders(origin),
     'Access-Control-Allow-Methods': 'GET, HEAD, PUT, POST, DELETE',
-    'Access-Control-Allow-Headers': 'Content-Type, If-Match, If-None-Match',
+    'Access-Control-Allow-Headers': 'Content-Type, If-Match, If-None-Match, Prefer',
   }
   return { status: 204, headers, body: null }
 }

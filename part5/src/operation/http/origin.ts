@@ -83,7 +83,7 @@ async function addCorsHeaders(
 }
 
 /** Headers that pages may send and read, in addition to those that are always allowed. */
-const ALLOWED_HEADERS = 'Content-Type, If-Match, If-None-Match, Idempotency-Key'
+const ALLOWED_HEADERS = 'Content-Type, If-Match, If-None-Match, Prefer, Idempotency-Key'
 const EXPOSED_HEADERS =
   'ETag, Location, Retry-After, Age, Applied-Index, Leader-Heard-Ms-Ago'
 

@@ -67,6 +67,8 @@ export function outcomeToReply(
 
 const KEY_OPERATIONS = ['get', 'put', 'append', 'delete', 'list']
 const ABRIDGED_KINDS = ['found', 'absent', 'changed', 'listed']
+/** A key's previous value can be long, so a client may decline it (RFC 7240). */
+const PREFERS_MINIMAL = /(?:^|,)\s*return\s*=\s*("?)minimal\1\s*(?:[,;]|$)/i
 
 /** An operation or a kind of result that you add is sent whole, as JSON. */
 export function resultToReply(
@@ -86,7 +88,8 @@ export function resultToReply(
     case 'changed': {
       const { version, previous } = result
       const headers = request.op === 'delete' ? {} : etagHeader(version)
-      return jsonReply(200, { version, previous }, headers)
+      const isMinimal = PREFERS_MINIMAL.test(`${call.incoming.headers.prefer}`)
+      return jsonReply(200, isMinimal ? { version } : { version, previous }, headers)
     }
     case 'listed':
       return ndjsonReply(result.each?.() ?? result.pairs)
