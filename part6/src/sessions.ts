@@ -73,6 +73,8 @@ const DEFAULT_LIMITS: SessionLimits = {
 
 /** The memory overhead of a cached response, on top of its value. */
 const RESPONSE_OVERHEAD_BYTES = 100
+/** The most operations that we keep unhashed, since the byte limit doesn't count them. */
+const MAX_UNHASHED = 128
 
 /** The state machine: a KeyValueStore plus its clients' sessions. */
 export class Sessions {
@@ -86,6 +88,8 @@ export class Sessions {
    * old copy.
    */
   private readonly lruList = new Yallist<Session>()
+  /** The latest operations, whose responses may not have a fingerprint yet. */
+  private readonly latest: OperationNumber[] = []
   private bytes = 0
   private time: Time = { now: 0, term: 0, termBeganAt: 0 }
 
@@ -194,10 +198,20 @@ export class Sessions {
     const execute = () => this.store.apply(change, index)
     if (position >= 0) responseCache[position] ??= new NewResponse(change, execute)
     this.save({ client, usedAt: this.time.now, acknowledged, responseCache })
+    this.limitUnhashed(number)
     const cached = responseCache[position]
     if (!cached) return { kind: 'too old' }
     const isSame = original === undefined || original === fingerprint(change)
     return isSame ? cached.result : { kind: 'other operation' }
+  }
+
+  /** Hashes the operation that `number` displaces, unless it has been acknowledged. */
+  private limitUnhashed(number: OperationNumber): void {
+    if (this.latest.push(number) <= MAX_UNHASHED) return
+    const [client, serial] = this.latest.shift() as OperationNumber
+    const session = this.sessionOf(client)
+    const cached = session?.responseCache[serial - session.acknowledged - 1]
+    if (cached instanceof NewResponse) cached.hash()
   }
 
   private sessionOf(client: number): Session | undefined {
