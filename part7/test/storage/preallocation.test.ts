@@ -93,3 +93,14 @@ test('a crash during a snapshot finds no zeros in the older segment', () => {
   expect(afterCrash().load().log).toEqual([LONG, SHORT, LAST])
   storage.close()
 })
+
+test('`unsynced` has the whole next write, since a student’s sync reads it', () => {
+  const file = join(newFolder(), 'log')
+  const storage = new FileStorage(file)
+  storage.saveEntries(1, [SHORT, LAST, SHORT, LAST])
+  const unsynced = Reflect.get(storage, 'unsynced')
+  storage.sync()
+  storage.close()
+  expect(unsynced).toContain(` ${LAST.command}\n`)
+  expect(fs.readFileSync(file, 'utf8')).toBe(unsynced)
+})
