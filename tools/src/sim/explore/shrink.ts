@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import { fitFaultToCluster } from '../simulator/faults/index.ts'
 import type { Part } from '../simulator/index.ts'
 import { runSchedule, type Violation } from './run/run.ts'
@@ -75,7 +76,8 @@ class Shrinker {
       if (this.best.electionTimeouts) await this.tryChange({ electionTimeouts: null })
       if (this.best.freezes) await this.tryChange({ freezes: null })
       if (this.best.forgets) await this.tryChange({ forgets: false })
-    } while (this.best !== before)
+      // A change that is already in effect succeeds too, and gives an equal schedule.
+    } while (!isDeepStrictEqual(this.best, before))
   }
 
   /** Keeps a change if the schedule still violates the same invariant. */

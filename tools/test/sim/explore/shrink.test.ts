@@ -25,6 +25,9 @@ test('a shrunk schedule is smaller and violates the same invariant', {
     expect(shrunk.schedule.faults.length).toBeLessThanOrEqual(2)
     expect(shrunk.schedule.commandsAtMs.length).toBeLessThanOrEqual(1)
     expect(shrunk.schedule.durationMs).toBeLessThan(schedule.durationMs)
+    // With nothing left to remove, it stops long before the budget runs out.
+    const again = await shrink(part, shrunk.schedule, shrunk.violation, MAX_EVENTS)
+    expect(again.tries, bug).toBeLessThan(100)
   }
 })
 
