@@ -1,9 +1,18 @@
 import { join } from 'node:path'
 import { execa, type Options } from 'execa'
-import { onTestFinished } from 'vitest'
+import { describe, onTestFinished } from 'vitest'
 import { ROOT } from '../../src/base/cli/root.ts'
+import { exhaustiveUnless } from './sizes.ts'
 
-export const SERVER_PARTS = ['part4', 'part5', 'part6', 'part7']
+const SERVER_PARTS = ['part4', 'part5', 'part6', 'part7']
+
+/** Defines a suite for each part with a server. CI runs all but the last with --full. */
+export function describeServerParts(name: string, define: (part: string) => void): void {
+  for (const part of SERVER_PARTS) {
+    const options = exhaustiveUnless(part === SERVER_PARTS.at(-1))
+    describe(`${part} ${name}`, options, () => define(part))
+  }
+}
 
 type Command = readonly [file: string, ...args: string[]]
 
@@ -14,9 +23,21 @@ export function programCommand(file: string, ...args: readonly string[]): Comman
   return [...TSX, join(ROOT, file), ...args]
 }
 
+/** Like `programCommand`, from a cached bundle, which starts several times faster. */
+export function bundledCommand(file: string, ...args: readonly string[]): Command {
+  return [
+    process.execPath,
+    join(ROOT, 'tools/bin/bundled.js'),
+    join(ROOT, file),
+    ...args,
+  ]
+}
+
 /** The command line of a tool. @param folder its folder in tools/src. */
 export function toolCommand(folder: string, ...args: readonly string[]): Command {
-  return programCommand(`tools/src/${folder}/cli.ts`, ...args)
+  // These import a part's TypeScript as they run.
+  const command = folder.startsWith('live/') ? programCommand : bundledCommand
+  return command(`tools/src/${folder}/cli.ts`, ...args)
 }
 
 /** The command line of a script, which may import TypeScript. */

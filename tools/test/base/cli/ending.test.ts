@@ -8,7 +8,7 @@ import { execa } from 'execa'
 import { expect, test, vi } from 'vitest'
 import { ROOT } from '../../../src/base/cli/root.ts'
 import { freePorts } from '../../../src/live/processes/ports.ts'
-import { run, scriptCommand } from '../../support/start-command.ts'
+import { describeServerParts, run, scriptCommand } from '../../support/start-command.ts'
 import { tempFolder } from '../../support/temp-folder.ts'
 
 const CLEANUP_MODULE = join(ROOT, 'tools/src/base/cli/cleanup.ts')
@@ -52,9 +52,8 @@ test('dotest.sh removes the temporary files of test files that it only loads', a
   expect(readdirSync(TMPDIR).filter((name) => !name.startsWith('tsx-'))).toEqual([])
 })
 
-test.each(['part4', 'part5', 'part6', 'part7'])(
-  'a %s server shuts down even if its stderr is closed',
-  async (part) => {
+describeServerParts('serve', (part) => {
+  test('shuts down even if its stderr is closed', async () => {
     const folder = tempFolder()
     const [raftPort, httpPort] = await freePorts(2)
     const identity = ['--id', '0', '--cluster', `0=127.0.0.1:${raftPort}/${httpPort}`]
@@ -65,5 +64,5 @@ test.each(['part4', 'part5', 'part6', 'part7'])(
     child.stderr.destroy()
     child.kill('SIGTERM')
     expect(await child).toMatchObject({ exitCode: 0 })
-  },
-)
+  })
+})

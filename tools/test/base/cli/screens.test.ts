@@ -144,7 +144,8 @@ describe.runIf(process.platform === 'linux')('in an 80×24 terminal', () => {
   })
 
   test('an error ends watch mode', async () => {
-    await scratch.run('npm run exercise -- part2 --fresh')
+    // A shell is quicker than starting the warm process for one command.
+    await scratch.run('npm run exercise -- part2 --fresh # cold')
     const terminal = start(
       'npm run -s grade -- exercises/part2 --watch --junit README.md/report.xml',
     )

@@ -11,12 +11,8 @@ import {
   parsePort,
 } from '../../../src/live/processes/port-options.ts'
 import { areFree, freePorts } from '../../../src/live/processes/ports.ts'
-import {
-  run,
-  SERVER_PARTS,
-  scriptCommand,
-  toolCommand,
-} from '../../support/start-command.ts'
+import { runHere } from '../../support/run-here.ts'
+import { describeServerParts, run, scriptCommand } from '../../support/start-command.ts'
 import { tempFolder } from '../../support/temp-folder.ts'
 import { startClusterCommand } from '../cluster/command.ts'
 
@@ -41,7 +37,7 @@ test('two workers never get the same port, and a claim keeps no process alive', 
   expect(new Set([...ours, ...JSON.parse(stdout)]).size).toBe(2500)
 })
 
-describe.each(SERVER_PARTS)('%s serve', (part) => {
+describeServerParts('serve', (part) => {
   test.each([
     ['Raft', 0],
     ['HTTP', 1],
@@ -65,10 +61,12 @@ describe('port options', () => {
   ])('%s %s names a busy port', async (name, flag, offset) => {
     const base = await freePortRange()
     await occupy(base + offset)
-    const { exitCode, stderr } = await run(
-      toolCommand(`live/${name}`, '--no-open', `${flag}=${base}`),
+    const { exitCode, stderr } = await runHere(
+      `tools/src/live/${name}/cli.ts`,
+      '--no-open',
+      `${flag}=${base}`,
     )
-    expect(stderr).toMatch(
+    expect(stderr.trimEnd()).toMatch(
       new RegExp(`^error: port ${base + offset} .*in use.*${flag}$`),
     )
     expect(exitCode).toBe(2)

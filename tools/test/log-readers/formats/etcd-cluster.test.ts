@@ -4,13 +4,12 @@
 import { appendFileSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { fileURLToPath } from 'node:url'
-import { execa } from 'execa'
 import { expect, test } from 'vitest'
 import { eventually } from '../../../bench/benchmark.ts'
 import type { KvCluster } from '../../../bench/clusters.ts'
 import { etcdVersion, fetchEtcdStatus, startEtcd } from '../../../bench/etcd.ts'
 import { installWithApt } from '../../../src/base/cli/apt.ts'
+import { runHere } from '../../support/run-here.ts'
 import { tempFolder } from '../../support/temp-folder.ts'
 import { summarizeFiles } from '../cluster-logs.ts'
 
@@ -18,10 +17,6 @@ interface Leader {
   readonly term: number
   readonly server: string
 }
-
-const VIZ_PATH = fileURLToPath(
-  new URL('../../../bin/raft-testlog-viz.js', import.meta.url),
-)
 
 if (etcdVersion() === null) {
   await installWithApt('Installing etcd-server with apt-get …', ['etcd-server'])
@@ -74,8 +69,11 @@ async function recordFailover(
 }
 
 async function runCheck(files: string[]) {
-  const args = [VIZ_PATH, '--check', '--json', '--out-dir', tempFolder(), ...files]
-  const { exitCode, stdout } = await execa(process.execPath, args, { reject: false })
+  const args = ['--check', '--json', '--out-dir', tempFolder(), ...files]
+  const { exitCode, stdout } = await runHere(
+    'tools/src/visualizer/command/cli.ts',
+    ...args,
+  )
   return { exitCode, pages: JSON.parse(stdout) as unknown }
 }
 
