@@ -1,7 +1,7 @@
 // @module-tag slow
 // @module-tag real-time
 /** Short runs of `npm run chaos` with real processes, on each kind of network. */
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test, vi } from 'vitest'
 import { ROOT } from '../../../src/base/cli/root.ts'
@@ -47,36 +47,42 @@ function readCommandLine(pid: string): string {
   }
 }
 
-test('a short run over relays is linearizable, and keeps an earlier failure', async () => {
-  const outDir = tempFolder()
-  mkdirSync(join(outDir, 'part6-seed-901'))
-  writeFileSync(join(outDir, 'part6-seed-901/round-1.ndjson'), 'an earlier failure')
-  const shortRun = ['--minutes', '0.1', '--network', 'relays', '--seed', '901']
+/** Checks that the run passes, and keeps an earlier failure. @returns its servers' IDs. */
+async function runOverRelays(
+  part: string,
+  minutes: string,
+  seed: string,
+): Promise<number[]> {
+  const earlier = `${part}-seed-${seed}`
+  const outDir = tempFolder({ [`${earlier}/round-1.ndjson`]: 'an earlier failure' })
+  const shortRun = ['--minutes', minutes, '--network', 'relays', '--seed', seed]
   const { exitCode, stdout, stderr } = await runRound(
-    'part6',
+    part,
     ...shortRun,
     '--out-dir',
     outDir,
   )
   expect(stderr).toBe('')
   expect(readdirSync(outDir, { recursive: true })).toEqual([
-    'part6-seed-901',
-    'part6-seed-901/round-1.ndjson',
+    earlier,
+    `${earlier}/round-1.ndjson`,
   ])
-  const { done, ...round } = JSON.parse(stdout)
+  const { done, servers, ...round } = JSON.parse(stdout)
   expect(round).toMatchObject({ round: 1, verdict: 'linearizable', problem: null })
   expect(done).toBeGreaterThan(0)
   expect(exitCode).toBe(0)
+  return servers
+}
+
+test('a short run with fixed members is linearizable', {
+  tags: 'exhaustive',
+}, async () => {
+  await runOverRelays('part6', '0.1', '901')
 })
 
-test('a short run with membership changes is linearizable', async () => {
+test('a short run with membership changes is linearizable, and keeps an earlier failure', async () => {
   // This seed's schedule both adds and removes servers.
-  const shortRun = ['--minutes', '0.2', '--network', 'relays', '--seed', '907']
-  const { exitCode, stdout } = await runRound('part7', ...shortRun)
-  const { servers, ...round } = JSON.parse(stdout)
-  expect(round).toMatchObject({ round: 1, verdict: 'linearizable', problem: null })
-  expect(Math.max(...servers)).toBeGreaterThan(2)
-  expect(exitCode).toBe(0)
+  expect(Math.max(...(await runOverRelays('part7', '0.2', '907')))).toBeGreaterThan(2)
 })
 
 test('a bug from an earlier part applies to a later part with the same code', () => {

@@ -21,9 +21,10 @@ async function save(page: string): Promise<SavedRun> {
   ).body.json() as Promise<SavedRun>
 }
 
-test("accepts requests only from the page's origin and with its token", async () => {
+test("accepts only valid requests, from the page's origin and with its token", async () => {
   const { ready } = await startClusterCommand('--servers', '1')
   const { page } = ready
+  await expectInvalidRequestsRejected(page)
   const { origin, port } = new URL(page)
   const postStatus = async (address: string, headers: Record<string, string> = {}) => {
     const body = JSON.stringify({ act: 'kill', server: 0 })
@@ -43,10 +44,9 @@ test("accepts requests only from the page's origin and with its token", async ()
     .toBe(false)
 })
 
-test('rejects invalid requests with an error message', async () => {
-  const { ready } = await startClusterCommand('--servers', '1')
+async function expectInvalidRequestsRejected(page: string): Promise<void> {
   const send = async (path: string, body: string) => {
-    const response = await request(ready.page + path, { method: 'POST', body })
+    const response = await request(page + path, { method: 'POST', body })
     return [response.statusCode, await response.body.json()]
   }
   const unknownAction = [400, { error: 'unknown action' }]
@@ -65,18 +65,7 @@ test('rejects invalid requests with an error message', async () => {
     200,
     { outcome: 'not done' },
   ])
-})
-
-test('kill -9 leaves no server running, not even a paused one', async () => {
-  const { ready, command } = await startClusterCommand()
-  const body = JSON.stringify({ act: 'stop', server: 1 })
-  await request(`${ready.page}act`, { method: 'POST', body })
-  command.kill('SIGKILL')
-  await command
-  await expect
-    .poll(() => ready.servers.filter(({ pid }) => isProcessRunning(pid)), LONG_WAIT)
-    .toEqual([])
-})
+}
 
 test('Ctrl-C exits with 0, and removes the data but no file that it named', async () => {
   const { command, events, ready } = await startClusterCommand('--servers', '2')
@@ -105,12 +94,12 @@ test('Ctrl-C exits with 0, and removes the data but no file that it named', asyn
   await expect.poll(() => isProcessRunning(running), LONG_WAIT).toBe(false)
 })
 
-test('with --data, the store and saved runs survive kill -9', async () => {
+test('kill -9 ends even a paused server, but --data keeps the store and saved runs', async () => {
   const folder = tempFolder()
-  const args = ['--servers', '5', '--part', 'part4', '--data', folder]
+  const args = ['--servers', '2', '--part', 'part4', '--data', folder]
   const { command, ready } = await startClusterCommand(...args)
   expect(ready.part).toBe('part4')
-  expect(ready.servers).toHaveLength(5)
+  expect(ready.servers).toHaveLength(2)
   const keyUrl = (address = '') => `http://${address}/kv/color`
   const putOptions = { method: 'PUT', body: 'blue' } as const
   const put = async () => {
@@ -123,6 +112,11 @@ test('with --data, the store and saved runs survive kill -9', async () => {
   }
   await expect.poll(put, LONG_WAIT).toBe(true)
   expect(await save(ready.page)).toMatchObject({ folder: 'saved-1' })
+  const pause = {
+    method: 'POST',
+    body: JSON.stringify({ act: 'stop', server: 1 }),
+  } as const
+  expect((await request(`${ready.page}act`, pause)).statusCode).toBe(200)
   command.kill('SIGKILL')
   await command
   await expect
@@ -142,7 +136,11 @@ test('with --data, the store and saved runs survive kill -9', async () => {
 
 test('membership changes survive a restart with the same --data', async () => {
   const folder = tempFolder()
-  const { command, ready, events } = await startClusterCommand('--data', folder)
+  const { command, ready, events } = await startClusterCommand(
+    '--servers=2',
+    '--data',
+    folder,
+  )
   const act = async (body: object) => {
     const options = { method: 'POST', body: JSON.stringify(body) } as const
     return (await request(`${ready.page}act`, options)).statusCode
@@ -150,8 +148,8 @@ test('membership changes survive a restart with the same --data', async () => {
   const membersEvent = (members: readonly number[]) =>
     expect.objectContaining({ event: 'members', members })
   expect(await act({ act: 'add' })).toBe(200)
-  expect(events).toContainEqual(expect.objectContaining({ event: 'added', server: 3 }))
-  await expect.poll(() => events, LONG_WAIT).toContainEqual(membersEvent([0, 1, 2, 3]))
+  expect(events).toContainEqual(expect.objectContaining({ event: 'added', server: 2 }))
+  await expect.poll(() => events, LONG_WAIT).toContainEqual(membersEvent([0, 1, 2]))
   await expect.poll(() => act({ act: 'remove', server: 0 }), LONG_WAIT).toBe(200)
   const exitMessage = 'server 0 was removed and has exited (exit code 0)'
   const exitEvent = expect.objectContaining({ text: exitMessage })
@@ -164,8 +162,8 @@ test('membership changes survive a restart with the same --data', async () => {
   const restarted = await startClusterCommand('--data', folder)
   await expect
     .poll(() => restarted.events, LONG_WAIT)
-    .toContainEqual(membersEvent([1, 2, 3]))
-  expect(restarted.ready.servers.map(({ id }) => id)).toEqual([1, 2, 3])
+    .toContainEqual(membersEvent([1, 2]))
+  expect(restarted.ready.servers.map(({ id }) => id)).toEqual([1, 2])
 })
 
 test('--chaos injects faults until Ctrl-C', async () => {

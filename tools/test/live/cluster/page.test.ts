@@ -15,7 +15,9 @@ usePageFixture()
 
 async function openCluster(...args: readonly string[]) {
   const started = await startClusterCommand(...args)
-  const page = await browser.newPage({ viewport: { width: 1280, height: 720 } })
+  const viewport = { width: 1280, height: 720 }
+  // Without a GPU, the pulsing lamp makes the browser draw every frame in software.
+  const page = await browser.newPage({ viewport, reducedMotion: 'reduce' })
   const errors: string[] = []
   page.on('pageerror', (error) => errors.push(error.message))
   page.on('console', (line) => {
