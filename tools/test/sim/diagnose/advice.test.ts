@@ -9,6 +9,7 @@ import { findEscapes } from '../../../src/sim/diagnose/escapes.ts'
 import { pitfallsIn } from '../../../src/sim/diagnose/pitfalls.ts'
 import { findTypeErrors } from '../../../src/sim/diagnose/type-errors.ts'
 import { copySolution } from '../../course/exercise/copy.ts'
+import { exhaustiveUnless } from '../../support/sizes.ts'
 
 const SLIPS = [
   'setTimeout(f)',
@@ -32,7 +33,15 @@ function follow(fix: string, i: number) {
   return `advice${i}(${PARAMETERS}) { ${statements?.join(';')} }`
 }
 
-test.each(listParts(ROOT))('the advice compiles in %s', async (part) => {
+const parts = listParts(ROOT)
+for (const part of parts) {
+  const isSample = part === parts[0] || part === parts.at(-1)
+  test(`the advice compiles in ${part}`, exhaustiveUnless(isSample), () =>
+    checkAdvice(part),
+  )
+}
+
+async function checkAdvice(part: string) {
   const folder = copySolution(part)
   const path = join(folder, 'src/raft.ts')
   const source = `${readFileSync(path, 'utf8')}\nconst ms = 1`
@@ -47,4 +56,4 @@ test.each(listParts(ROOT))('the advice compiles in %s', async (part) => {
   writeFileSync(path, withMembers(advice))
   expect(findTypeErrors(folder)).toEqual([])
   expect(await findEscapes(folder)).toEqual([])
-})
+}

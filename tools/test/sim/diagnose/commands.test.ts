@@ -74,20 +74,27 @@ test('the explorer ends, although a real timer would keep it alive', async () =>
   expect(exitCode).toBe(1)
 })
 
-withEachCommand('only warns if it passes anyway', async (command) => {
-  injectCode('Math.random()')
+withEachCommand('only warns if it passes, and shows console output', async (command) => {
+  injectCode("Math.random(); console.log('won with', this.votesReceived)")
   const { output, exitCode } = await run(command)
   expect(output).toContain(`warning: ${LOCATION}: becomeLeader uses Math.random,`)
+  // Only dotest.sh prints the server's events around it.
+  expect(output).toMatch(
+    command === DOTEST
+      ? / (\d) +Candidate t1 +\[console\] won with Set\(2\) \{ \1, \d \}\n.* \1 +Leader /
+      : /won with/,
+  )
   expect(exitCode).toBe(0)
 })
 
-withEachCommand('shows a type error first', async (command) => {
+withEachCommand('shows a type error, then the crash and its caller', async (command) => {
   injectCode('this.votesRecieved.clear()')
   const { output } = await run(command)
   const [, after = ''] = output.split(
     `type error: ${LOCATION}: Property 'votesRecieved'`,
   )
   expect(after).toContain("Cannot read properties of undefined (reading 'clear')")
+  expect(after).toMatch(/reading 'clear'.*becomeLeader.*called from countVotes/s)
   expect(after).not.toContain('tools/')
 })
 
@@ -97,14 +104,6 @@ test('a syntax error is printed once, with its line', async () => {
   expect(output.split(LOCATION)).toHaveLength(2)
   expect(output).toContain(`${INSERTED_LINE} | this.stop(;`)
   expect(exitCode).toBe(1)
-})
-
-test('console output appears among the events of its server', async () => {
-  injectCode("console.log('won with', this.votesReceived)")
-  const { output } = await run(DOTEST)
-  expect(output).toMatch(
-    / (\d) +Candidate t1 +\[console\] won with Set\(2\) \{ \1, \d \}\n.* \1 +Leader /,
-  )
 })
 
 test('a search hides console output, but a replay and a timeline keep it', async () => {
@@ -154,10 +153,4 @@ test('a vague failure lists the rules that the code breaks', async () => {
   expect(output).toMatch(
     /no single leader.*takes a git history.*tests fail too.*needs a majority of votes/s,
   )
-})
-
-withEachCommand('says who called a crashing method', async (command) => {
-  injectCode('[].length = -1')
-  const { output } = await run(command)
-  expect(output).toMatch(/Invalid array length.*becomeLeader.*called from countVotes/s)
 })

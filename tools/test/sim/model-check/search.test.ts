@@ -12,6 +12,7 @@ import { buildTrace } from '../../../src/sim/model-check/trace.ts'
 import { playTrace } from '../../../src/sim/model-check/trace-player.ts'
 import { silentLogger } from '../../../src/sim/simulator/index.ts'
 import type { Part, ServerDependencies } from '../../../src/sim/simulator/part.ts'
+import { testAtSizes } from '../../support/sizes.ts'
 import {
   boundsWith,
   loadNamedPart,
@@ -29,7 +30,6 @@ test('part 1 never elects two leaders in a term, with three servers and two time
 test.each([
   ['part1', { timeouts: 2 }, null],
   ['part2', { timeouts: 1, heartbeats: 1, commands: 1 }, null],
-  ['part3', { timeouts: 1, commands: 1, crashes: 1 }, null],
   // A reply callback captures the entries in flight when its heartbeat was sent.
   ['part3', { timeouts: 1, heartbeats: 2, commands: 1 }, 'a server leads term 1'],
 ] as const)(
@@ -40,6 +40,22 @@ test.each([
       boundsWith(bounds),
       startState,
       2_000,
+    )
+    expect(comparison.compared).toBeGreaterThan(200)
+    expect(comparison.mismatches).toEqual([])
+  },
+)
+
+testAtSizes(
+  'with a crash, states with equal keys have equal successors',
+  { quick: 400, full: 2_000 },
+  async (maxStates) => {
+    const bounds = boundsWith({ timeouts: 1, commands: 1, crashes: 1 })
+    const comparison = comparePaths(
+      await loadNamedPart('part3'),
+      bounds,
+      null,
+      maxStates,
     )
     expect(comparison.compared).toBeGreaterThan(200)
     expect(comparison.mismatches).toEqual([])
