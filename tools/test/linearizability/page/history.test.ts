@@ -11,6 +11,7 @@ import { readHistory } from '../../../src/linearizability/read/read.ts'
 import type { HistoryRow } from '../../../src/linearizability/read/rows.ts'
 import { seriousAccessibilityProblems } from '../../support/accessibility.ts'
 import { pageTest as test } from '../../support/page-test.ts'
+import { exhaustiveUnless } from '../../support/sizes.ts'
 import {
   open,
   pageDir,
@@ -155,14 +156,15 @@ test('a linearizable history shows its linearization', async () => {
 })
 
 for (const colorScheme of ['light', 'dark'] as const) {
-  test(`is accessible in ${colorScheme} mode, on a desktop and on a phone`, async () => {
-    for (const width of [1280, 390]) {
+  for (const width of [1280, 390]) {
+    const options = exhaustiveUnless(width === (colorScheme === 'light' ? 1280 : 390))
+    test(`is accessible in ${colorScheme} mode, at ${width} px`, options, async () => {
       const viewport = { width, height: 800 }
       const page = await openHistory(STALE_HISTORY, { colorScheme, viewport })
       expect(await seriousAccessibilityProblems(page)).toEqual([])
       // Only the chart scrolls horizontally, not the page.
-      const { scrollWidth } = await page.evaluate(() => document.documentElement)
-      expect(scrollWidth ?? 0).toBeLessThanOrEqual(width)
-    }
-  })
+      const scrollWidth = await page.evaluate(() => document.documentElement.scrollWidth)
+      expect(scrollWidth).toBeLessThanOrEqual(width)
+    })
+  }
 }

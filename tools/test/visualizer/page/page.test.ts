@@ -7,6 +7,7 @@ import { beforeAll, describe, expect, onTestFinished } from 'vitest'
 import { writeTimelines } from '../../../src/visualizer/command/timelines.ts'
 import { seriousAccessibilityProblems } from '../../support/accessibility.ts'
 import { pageTest as test } from '../../support/page-test.ts'
+import { exhaustiveUnless } from '../../support/sizes.ts'
 import { logInput, logOf } from '../logs.ts'
 import { eventfulLog, realLog } from '../real-logs.ts'
 import { SyntheticLog } from '../synthetic-log.ts'
@@ -496,16 +497,18 @@ describe('accessibility and printing', () => {
     expect(await page.getByLabel('Time to scale').isChecked()).toBe(true)
   })
 
-  test.each(['light', 'dark'] as const)(
-    'axe finds no serious problems in %s mode',
-    async (colorScheme) => {
-      for (const href of [failedUrl, `${eventfulUrl}#e=700&hb=1`]) {
+  for (const colorScheme of ['light', 'dark'] as const)
+    for (const hasFailed of [true, false]) {
+      const name = `a ${hasFailed ? 'failed' : 'passing'} test in ${colorScheme} mode`
+      // Other tests run axe in light mode, and on a passing test in dark mode.
+      const options = exhaustiveUnless(colorScheme === 'dark' && hasFailed)
+      test(`axe finds no serious problems with ${name}`, options, async () => {
+        const href = hasFailed ? failedUrl : `${eventfulUrl}#e=700&hb=1`
         const page = await open(href, { colorScheme })
         await page.locator('.legend summary').click()
         expect(await seriousAccessibilityProblems(page)).toEqual([])
-      }
-    },
-  )
+      })
+    }
 
   test('dark mode is dark', async () => {
     const background = async (colorScheme: 'light' | 'dark') => {

@@ -4,6 +4,7 @@ import type { Page } from 'playwright-core'
 import { beforeAll, describe, expect } from 'vitest'
 import { seriousAccessibilityProblems } from '../../support/accessibility.ts'
 import { pageTest as test } from '../../support/page-test.ts'
+import { exhaustiveUnless } from '../../support/sizes.ts'
 import { currentLeader, eventfulLog, realLog } from '../real-logs.ts'
 import {
   open,
@@ -76,15 +77,17 @@ describe('on a phone', () => {
     expect(await selectedRow(page).getAttribute('id')).toBe(row)
   })
 
-  test.each(['light', 'dark'] as const)(
-    'axe finds no serious problems in %s mode',
-    async (theme) => {
-      const page = await open(`${eventfulUrl}#e=300`, { ...PHONE, colorScheme: theme })
-      await rowsOf(page).nth(12).tap()
-      await page.locator('.legend summary').click()
-      expect(await seriousAccessibilityProblems(page)).toEqual([])
-    },
-  )
+  for (const theme of ['light', 'dark'] as const)
+    test(
+      `axe finds no serious problems in ${theme} mode`,
+      exhaustiveUnless(theme === 'light'),
+      async () => {
+        const page = await open(`${eventfulUrl}#e=300`, { ...PHONE, colorScheme: theme })
+        await rowsOf(page).nth(12).tap()
+        await page.locator('.legend summary').click()
+        expect(await seriousAccessibilityProblems(page)).toEqual([])
+      },
+    )
 })
 
 describe('large values', () => {

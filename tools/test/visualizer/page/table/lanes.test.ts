@@ -87,13 +87,18 @@ async function measureOverflow(page: Page): Promise<TextOverflow> {
   })
 }
 
-test.each([5, 7])('no text is clipped on a laptop with %i servers', async (servers) => {
-  const page = await open(`${urlsBySize.get(servers)}#hb=1`, LAPTOP)
-  expect(await page.getByLabel('Lanes').isChecked()).toBe(true)
-  const { all, cut } = await measureOverflow(page)
-  expect(all).toBeGreaterThan(400)
-  expect(cut).toEqual([])
-})
+for (const servers of [5, 7])
+  test(
+    `no text is clipped on a laptop with ${servers} servers`,
+    exhaustiveUnless(servers === 7),
+    async () => {
+      const page = await open(`${urlsBySize.get(servers)}#hb=1`, LAPTOP)
+      expect(await page.getByLabel('Lanes').isChecked()).toBe(true)
+      const { all, cut } = await measureOverflow(page)
+      expect(all).toBeGreaterThan(400)
+      expect(cut).toEqual([])
+    },
+  )
 
 test('no fault description is clipped on a laptop', async () => {
   const page = await open(`${eventfulUrl}#hb=1`, LAPTOP)
@@ -133,21 +138,30 @@ test('half of a screen gets columns or lanes, and not the layout of a phone', as
   }
 })
 
-test.each([3, 5, 7])('no message is clipped on a phone with %i servers', async (n) => {
-  const page = await open(`${urlsBySize.get(n)}#hb=1`, PHONE)
-  expect(await page.getByLabel('Lanes').isChecked()).toBe(true)
-  const { cut, words } = await measureOverflow(page)
-  expect(words).toEqual([])
-  // Only the last field (a log entry, or a reply's request) may be clipped. The panel
-  // shows it.
-  const others = cut.filter(
-    (text) =>
-      !/, ((after|last) entry \d+ of term \d+|for (heartbeat|entr)[^,]*)$/.test(text),
+for (const n of [3, 5, 7])
+  test(
+    `no message is clipped on a phone with ${n} servers`,
+    exhaustiveUnless(n === 7),
+    async () => {
+      const page = await open(`${urlsBySize.get(n)}#hb=1`, PHONE)
+      expect(await page.getByLabel('Lanes').isChecked()).toBe(true)
+      const { cut, words } = await measureOverflow(page)
+      expect(words).toEqual([])
+      // Only the last field (a log entry, or a reply's request) may be clipped. The panel
+      // shows it.
+      const others = cut.filter(
+        (text) =>
+          !/, ((after|last) entry \d+ of term \d+|for (heartbeat|entr)[^,]*)$/.test(
+            text,
+          ),
+      )
+      expect(others).toEqual([])
+      const tableWidth = await page
+        .getByRole('grid')
+        .evaluate((grid) => grid.scrollWidth)
+      expect(tableWidth).toBeLessThanOrEqual(390)
+    },
   )
-  expect(others).toEqual([])
-  const tableWidth = await page.getByRole('grid').evaluate((grid) => grid.scrollWidth)
-  expect(tableWidth).toBeLessThanOrEqual(390)
-})
 
 test('a checkbox or a key switches the view mode, which is saved in the URL', async () => {
   const page = await open(urlsBySize.get(3) ?? '', LAPTOP)
