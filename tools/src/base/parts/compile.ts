@@ -31,7 +31,7 @@ export async function compilePart(
   if (!listParts(ROOT).includes(name) && !isExerciseOrPuzzle(name)) {
     throw new UsageError(`there is no ${name}/test/lab.ts; name a part, like part1`)
   }
-  return compile(name, [replaceFilesPlugin([replacements].flat())])
+  return compileFolder(name, [replaceFilesPlugin([replacements].flat())])
 }
 
 /**
@@ -44,7 +44,7 @@ export async function compileSources(
   folder: string,
   replacements: readonly Replacement[] = [],
 ): Promise<string> {
-  return compile(part, [
+  return compileFolder(part, [
     redirectSourcesPlugin(part, folder),
     replaceFilesPlugin(replacements),
   ])
@@ -53,14 +53,13 @@ export async function compileSources(
 /**
  * Like `compilePart`, for any folder with a part's layout, such as a puzzle.
  *
- * @param folder relative to the repository.
+ * @param name relative to the repository.
+ * @throws UsageError when it cannot be compiled.
  */
-export async function compileFolder(folder: string): Promise<string> {
-  return compile(folder, [])
-}
-
-/** @throws UsageError when it cannot be compiled. */
-async function compile(name: string, plugins: esbuild.Plugin[]): Promise<string> {
+export async function compileFolder(
+  name: string,
+  plugins: esbuild.Plugin[] = [],
+): Promise<string> {
   const entry = join(ROOT, name, ADAPTER_FILE)
   if (isExerciseOrPuzzle(name)) prepareCopy(ROOT, name)
   const options: esbuild.BuildOptions = {

@@ -30,20 +30,9 @@ export interface GivenMethod {
 type Exercise = Omit<ExerciseLocation, 'exercise'>
 
 /**
- * @param method like `sync` or `FileStorage.sync`.
+ * Fills in methods like `sync` or `FileStorage.sync`: all of them, with one backup, or none.
  * @throws UsageError if there is no such method, or our code doesn't fit the exercise.
  */
-export function giveMethod(
-  root: string,
-  part: string,
-  folder: string,
-  method: string,
-): GivenMethod {
-  const [given] = giveMethods({ root, part, folder }, [method])
-  return given as GivenMethod
-}
-
-/** Fills in all of the methods, with one backup, or none of them. @throws UsageError */
 export function giveMethods(
   exercise: Exercise,
   methods: readonly string[],

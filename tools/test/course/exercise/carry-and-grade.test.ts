@@ -9,13 +9,13 @@ import { ROOT } from '../../../src/base/cli/root.ts'
 import { findDefinitions } from '../../../src/base/source/definitions.ts'
 import { pendingUpdates } from '../../../src/course/exercise/carry/pending-updates.ts'
 import { pendingPlumbing } from '../../../src/course/exercise/carry/plumbing.ts'
-import { giveMethod, giveMethods } from '../../../src/course/exercise/give.ts'
+import { giveMethods } from '../../../src/course/exercise/give.ts'
 import { makeExercise } from '../../../src/course/exercise/make.ts'
 import { runTypeChecker } from '../../../src/sim/diagnose/type-errors.ts'
 import { quote } from '../../support/quote.ts'
 import { writeFiles } from '../../support/temp-folder.ts'
 import { gradeFolder } from '../grade/grade-folder.ts'
-import { copySolution, newFolderPath, replaceInFile, SLOW } from './copy.ts'
+import { copySolution, giveMethod, newFolderPath, replaceInFile, SLOW } from './copy.ts'
 import { readVariation, variationNames } from './variations.ts'
 
 function carryOver(from: string, part: string) {
@@ -154,7 +154,7 @@ test('the grader asks for an update first, and --give can make it', SLOW, async 
   expect(failure?.why).toMatch(
     /^startElection .*TODO.*exercises\/part2\/src\/raft\.ts:\d+/,
   )
-  const { kept } = giveMethod(ROOT, 'part2', folder, 'startElection')
+  const { kept } = giveMethod('part2', folder, 'startElection')
   expect(readText(join(`${kept}`, 'src/raft.ts'))).toContain('this.currentTerm++')
   expect(pendingUpdates(folder)).toEqual([])
 })

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { afterAll } from 'vitest'
 import { ROOT } from '../../../src/base/cli/root.ts'
 import { linkPackages } from '../../../src/base/parts/packages.ts'
+import { type GivenMethod, giveMethods } from '../../../src/course/exercise/give.ts'
 import { makeExercise } from '../../../src/course/exercise/make.ts'
 import { tempExercisesFolder } from '../../support/temp-folder.ts'
 
@@ -59,4 +60,8 @@ export function createExercise(part: string, stage?: number): string {
   makeExercise({ root: ROOT, part, folder, stage: stage ?? 1, force: false })
   if (!stage) cpSync(join(ROOT, part, 'src'), join(folder, 'src'), { recursive: true })
   return folder
+}
+
+export function giveMethod(part: string, folder: string, method: string): GivenMethod {
+  return giveMethods({ root: ROOT, part, folder }, [method])[0] as GivenMethod
 }

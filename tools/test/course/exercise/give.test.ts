@@ -4,11 +4,11 @@ import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
 import { readText } from '../../../src/base/cli/files/read-text.ts'
 import { ROOT } from '../../../src/base/cli/root.ts'
-import { giveMethod, giveMethods } from '../../../src/course/exercise/give.ts'
+import { giveMethods } from '../../../src/course/exercise/give.ts'
 import { makeExercise } from '../../../src/course/exercise/make.ts'
 import { fillDiskAfter } from '../../support/full-disk.ts'
 import { quote } from '../../support/quote.ts'
-import { newFolderPath, replaceInFile } from './copy.ts'
+import { giveMethod, newFolderPath, replaceInFile } from './copy.ts'
 
 function newExercise(part: string, stage = 1): string {
   const folder = newFolderPath(part)
@@ -18,10 +18,8 @@ function newExercise(part: string, stage = 1): string {
 
 test('a shared name selects the stub, unless a class qualifies it', () => {
   const folder = newExercise('part3', 6)
-  expect(giveMethod(ROOT, 'part3', folder, 'ConsensusModule.sync').file).toBe(
-    'src/raft.ts',
-  )
-  expect(giveMethod(ROOT, 'part3', folder, 'saveTermAndVote')).toEqual({
+  expect(giveMethod('part3', folder, 'ConsensusModule.sync').file).toBe('src/raft.ts')
+  expect(giveMethod('part3', folder, 'saveTermAndVote')).toEqual({
     file: 'src/storage.ts',
     kept: null,
     otherMatches: ['ConsensusModule.saveTermAndVote'],
@@ -46,7 +44,7 @@ test('a renamed parameter is restored, despite a type error elsewhere', () => {
   const header = quote('part1', 'requestVote(args: RequestVoteArgs): ')
   const edited = `mine: number = ''\n${header.replace('args', 'request')}`
   replaceInFile(folder, 'src/raft.ts', header, edited)
-  giveMethod(ROOT, 'part1', folder, 'requestVote')
+  giveMethod('part1', folder, 'requestVote')
   expect(readText(join(folder, 'src/raft.ts'))).toContain(`mine: number = ''\n${header}`)
 })
 
@@ -56,12 +54,12 @@ test('a method’s helpers are left out of the exercise, and come with the metho
   const replyHandlers = (dir: string) =>
     /private onAppendReply\(.*private noteProgress\(/s.exec(read(dir))?.[0]
   expect(read(folder)).not.toMatch(/onAccepted|onRejected/)
-  expect(giveMethod(ROOT, 'part3', folder, 'onAppendReply').kept).toBeNull()
+  expect(giveMethod('part3', folder, 'onAppendReply').kept).toBeNull()
   expect(replyHandlers(folder)).toBe(replyHandlers(join(ROOT, 'part3')))
 
   const line = quote('part3', 'if (args.prevLogIndex > matchIndex) this.sendMore(peer)')
   replaceInFile(folder, 'src/raft.ts', line, 'if (matchIndex > 7) this.sendMore(peer)')
-  const { kept } = giveMethod(ROOT, 'part3', folder, 'onAppendReply')
+  const { kept } = giveMethod('part3', folder, 'onAppendReply')
   expect(read(kept ?? '')).toContain('matchIndex > 7')
   expect(replyHandlers(folder)).toBe(replyHandlers(join(ROOT, 'part3')))
 })
@@ -77,7 +75,7 @@ test('a full disk leaves an exercise as it was, and no half of a new one', () =>
   const before = contents()
   const options = { root: ROOT, part: 'part1', folder, stage: 2, force: true }
   for (const command of [
-    () => giveMethod(ROOT, 'part1', folder, 'majority'),
+    () => giveMethod('part1', folder, 'majority'),
     () => makeExercise(options),
     () => makeExercise({ ...options, from: folder }),
     () => makeExercise({ ...options, part: 'part2', folder: join(parentDir, 'part2') }),
@@ -102,7 +100,7 @@ test.each(['src/raft.ts', 'src'])(
     const [link, real] = [join(folder, path), join(dirname(folder), 'real')]
     renameSync(link, real)
     symlinkSync(real, link)
-    const { kept } = giveMethod(ROOT, 'part1', folder, 'majority')
+    const { kept } = giveMethod('part1', folder, 'majority')
     expect(lstatSync(link).isSymbolicLink()).toBe(true)
     expect(readText(join(folder, 'src/raft.ts'))).not.toContain('12345')
     expect(readText(`${kept}/src/raft.ts`)).toContain('12345')

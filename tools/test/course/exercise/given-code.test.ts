@@ -10,7 +10,7 @@ import {
   notYetStatement,
   replaceBodies,
 } from '../../../src/course/exercise/editing/bodies.ts'
-import { giveMethod } from '../../../src/course/exercise/give.ts'
+import { giveMethods } from '../../../src/course/exercise/give.ts'
 import { makeExercise } from '../../../src/course/exercise/make.ts'
 import { newFolderPath } from './copy.ts'
 
@@ -65,7 +65,7 @@ test('code from the start and from --give is replaced by our newer code', () => 
   pull(1)
   const { folder } = make('part1')
   pull(2)
-  giveMethod(root, 'part1', folder, 'majority')
+  giveMethods({ root, part: 'part1', folder }, ['majority'])
   pull(3)
   const next = make('part2', folder)
   expect(next).toMatchObject(NOTHING_CARRIED)

@@ -12,7 +12,6 @@ import {
   isWritten,
   stubOutBodies,
 } from '../../../src/course/exercise/editing/bodies.ts'
-import { giveMethod } from '../../../src/course/exercise/give.ts'
 import { makeExercise } from '../../../src/course/exercise/make.ts'
 import {
   parseSymbol,
@@ -22,7 +21,7 @@ import {
 import { quote } from '../../support/quote.ts'
 import { runHere } from '../../support/run-here.ts'
 import { tempFolder, writeFiles } from '../../support/temp-folder.ts'
-import { copySolution, newFolderPath, replaceInFile } from './copy.ts'
+import { copySolution, giveMethod, newFolderPath, replaceInFile } from './copy.ts'
 
 test('every part that has a chapter has an exercise', () => {
   const partsWithChapter = listParts(ROOT).filter((part) =>
@@ -191,7 +190,7 @@ describe('the command', () => {
   test('--give replaces a method’s body with ours', () => {
     const folder = copySolution('part1')
     replaceInFile(folder, 'src/raft.ts', quote('part1', '/ 2) + 1'), '/ 2)')
-    giveMethod(ROOT, 'part1', folder, 'majority')
+    giveMethod('part1', folder, 'majority')
     const read = (base: string) => readFileSync(join(base, 'src/raft.ts'), 'utf8')
     expect(read(folder)).toBe(read(join(ROOT, 'part1')))
   })
@@ -213,7 +212,7 @@ describe('the command', () => {
     const folder = newFolderPath('part1')
     makeExercise({ root: ROOT, part: 'part1', folder, stage: 1, force: false })
     const file = join(folder, 'src/raft.ts')
-    const give = (method: string) => giveMethod(ROOT, 'part1', folder, method)
+    const give = (method: string) => giveMethod('part1', folder, method)
     expect(give('majority')).toEqual({ file: 'src/raft.ts', kept: null })
     expect(readFileSync(file, 'utf8')).toContain('return Math.floor(servers / 2) + 1')
     const studentCode = readFileSync(file, 'utf8').replace('/ 2) + 1', '/ 2) // mine')
