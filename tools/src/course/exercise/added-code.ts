@@ -5,9 +5,9 @@ import {
   fingerprintOf,
   memberName,
   membersUsedBy,
-  parseLeaves,
 } from '../../base/source/declarations.ts'
 import { isWritten } from './editing/bodies.ts'
+import { leavesOf } from './editing/parse.ts'
 import { readSourceFiles } from './editing/sources.ts'
 import { helperOwners, parseSymbol } from './plan.ts'
 
@@ -121,7 +121,7 @@ export function isUnusedStub(
 
 function declarationsIn(folder: string): Declaration[] {
   return readSourceFiles(folder)
-    .flatMap(({ file, text }) => parseLeaves(text, file))
+    .flatMap(({ file, text }) => leavesOf(text, file))
     .map((each) => ({ ...each, text: each.text.replaceAll(COMMENT_PATTERN, '') }))
 }
 

@@ -3,14 +3,11 @@ import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { readText } from '../../base/cli/files/read-text.ts'
 import type { Files } from '../../base/parts/files.ts'
-import {
-  allDeclarations,
-  type Declaration,
-  parseDeclarations,
-} from '../../base/source/declarations.ts'
+import { allDeclarations, type Declaration } from '../../base/source/declarations.ts'
 import { STUB_PREFIX } from '../../sim/diagnose/stub.ts'
 import { hasOwnCode } from './carry/marks.ts'
 import { isWritten } from './editing/bodies.ts'
+import { blockOf } from './editing/parse.ts'
 
 /** An exercise's record of that code, as fingerprints. */
 export const GIVEN_CODE = '.given-code'
@@ -53,9 +50,7 @@ function printRecord(fingerprints: readonly string[]): string {
 }
 
 export function fingerprintsOfFile(text: string, file: string): string[] {
-  return allDeclarations(parseDeclarations(text, file)).map(
-    ({ fingerprint }) => fingerprint,
-  )
+  return allDeclarations(blockOf(text, file)).map(({ fingerprint }) => fingerprint)
 }
 
 /**
@@ -66,18 +61,14 @@ export function findGivenCode(
   given: ReadonlySet<string>,
   { file, text, moved }: Readonly<Record<'file' | 'text' | 'moved', string>>,
 ): string[] {
-  const declarations = allDeclarations(parseDeclarations(text, file))
-  const fingerprintsIn = (version: string): string[] =>
-    version === text
-      ? declarations.map(({ fingerprint }) => fingerprint)
-      : fingerprintsOfFile(version, file)
+  const declarations = allDeclarations(blockOf(text, file))
   // Our code may be below a mark that calls it the student's.
-  const unmarked = fingerprintsIn(text.replaceAll(STUB_THROW, ';'))
+  const unmarked = fingerprintsOfFile(text.replaceAll(STUB_THROW, ';'), file)
   const isGiven = (declaration: Declaration): boolean => {
     if (given.has(unmarked[declarations.indexOf(declaration)] ?? '')) return true
     if (isWritten(declaration.text)) return false
     return declaration.block?.members.every(isGiven) ?? !hasOwnCode(declaration.text)
   }
   const verdicts = declarations.map(isGiven)
-  return fingerprintsIn(moved).filter((_, i) => verdicts[i])
+  return fingerprintsOfFile(moved, file).filter((_, i) => verdicts[i])
 }

@@ -1,12 +1,8 @@
 /** Turns a part's sources into an exercise's. */
 import type { Files } from '../../base/parts/files.ts'
-import {
-  leafDeclarations,
-  membersUsedBy,
-  parseDeclarations,
-  printWithout,
-} from '../../base/source/declarations.ts'
+import { membersUsedBy, printWithout } from '../../base/source/declarations.ts'
 import { stubOutBodies } from './editing/bodies.ts'
+import { blockOf, leavesOf } from './editing/parse.ts'
 import { helperSymbols, parseSymbol, readPlan, type SymbolToWrite } from './plan.ts'
 
 /** @param stage the first one to stub out, counting from 1. */
@@ -50,8 +46,7 @@ export function withoutUnusedHelpers(
 ): string {
   return symbols.flatMap(helperSymbols).reduce((result, helper) => {
     const { name } = parseSymbol(helper)
-    const block = parseDeclarations(result, file)
-    const isUsed = leafDeclarations(block).flatMap(membersUsedBy).includes(name)
-    return isUsed ? result : printWithout(block, [name])
+    const isUsed = leavesOf(result, file).flatMap(membersUsedBy).includes(name)
+    return isUsed ? result : printWithout(blockOf(result, file), [name])
   }, text)
 }

@@ -7,11 +7,11 @@ import {
   leafDeclarations,
   memberName,
   membersUsedBy,
-  parseDeclarations,
   printBlock,
 } from '../../../base/source/declarations.ts'
 import { isWritten } from '../editing/bodies.ts'
 import { type IsGone, importedNames, withOwnImports } from '../editing/imports.ts'
+import { blockOf } from '../editing/parse.ts'
 import {
   findCollisions,
   rename,
@@ -71,7 +71,7 @@ const DEFAULT_PARTS: PartPair = { from: 'the previous part', to: 'this part' }
 
 export function carryFile(versions: FileVersions): CarriedFile {
   const { file, parts = DEFAULT_PARTS, released = new Set<string>() } = versions
-  const parse = (text: string) => parseDeclarations(text, file)
+  const parse = (text: string) => blockOf(text, file)
   const own = withPublicMembers(versions.own, versions.after, file)
   const parseSolution = (text: string) => parse(withPrivateNames(text, own, file))
   const [before, after] = [parseSolution(versions.before), parseSolution(versions.after)]
@@ -199,7 +199,7 @@ class Merger {
     // A line like `readonly id: number` proves nothing, since many interfaces have it.
     const isEditedInterface =
       /^(export )?interface /.test(own.head) &&
-      parseDeclarations(printBlock(own), this.versions.file).members.some(isOwn)
+      blockOf(printBlock(own), this.versions.file).members.some(isOwn)
     if (isEditedInterface) return new Set(extras)
     const used = withUsed(leafDeclarations(own).filter(isOwn), extras)
     return new Set(extras.filter((d) => isOwn(d) || used.has(d)))

@@ -1,9 +1,10 @@
 /** Extracts, replaces and stubs out the bodies of functions and methods. */
 
-import { isUnnamed, parseLeaves } from '../../../base/source/declarations.ts'
+import { isUnnamed } from '../../../base/source/declarations.ts'
 import { withEdits } from '../../../base/source/text.ts'
 import { STUB_PREFIX } from '../../../sim/diagnose/stub.ts'
 import { parseSymbol, type SymbolToWrite, shortName } from '../plan.ts'
+import { leavesOf } from './parse.ts'
 
 /** The width of a comment, including its indentation. */
 const MAX_COLUMNS = 89
@@ -18,7 +19,7 @@ export interface Body {
 }
 
 export function findBodies(text: string, file: string): Body[] {
-  return parseLeaves(text, file).flatMap((leaf) => {
+  return leavesOf(text, file).flatMap((leaf) => {
     if (leaf.bodyStart === null || isUnnamed(leaf)) return []
     const [start, end] = [leaf.start + leaf.bodyStart, leaf.node.end]
     return { name: leaf.name, text: text.slice(start, end), start, end }

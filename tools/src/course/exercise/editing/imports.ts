@@ -1,8 +1,8 @@
 /** Carries a student's imports over, along with the code that uses them. */
 import { type ImportDeclaration, parseSync } from 'oxc-parser'
-import { parseDeclarations } from '../../../base/source/declarations.ts'
 import { walk } from '../../../base/source/syntax-tree.ts'
 import { withEdits } from '../../../base/source/text.ts'
+import { blockOf, memoize } from './parse.ts'
 
 /** Whether a module no longer exports a name. */
 export type IsGone = (specifier: string, name: string) => boolean
@@ -21,20 +21,19 @@ export function withOwnImports(
   { isGone = () => false, isWanted = () => false }: ImportFilters = {},
 ): string {
   const existing = importsOf(text, file)
-  const { members } = parseDeclarations(text, file)
+  const { members } = blockOf(text, file)
   const declared = new Set([
     ...importedNames(text, file),
     ...members.map(({ name }) => name),
   ])
-  const used = namesUsedIn(text, file)
   const addedImports = importsOf(studentText, file).flatMap((node) => {
     const { specifiers, source, importKind } = node
     const isPresent = existing.some((other) => other.source.value === source.value)
     if (specifiers.length === 0 && isPresent) return []
     const needed = specifiers.filter(
       (each) =>
-        (used.has(each.local.name) || isWanted(each.local.name)) &&
         !declared.has(each.local.name) &&
+        (namesUsedIn(text, file).has(each.local.name) || isWanted(each.local.name)) &&
         !(
           'imported' in each &&
           'name' in each.imported &&
@@ -75,7 +74,7 @@ export function withGoneImportsErased(
 }
 
 /** The names that may refer to an import. Strings, comments and properties don't. */
-function namesUsedIn(text: string, file: string): Set<string> {
+const namesUsedIn = memoize((text, file): ReadonlySet<string> => {
   const names = walk(text, file).flatMap(({ node, parent }) => {
     if (node.type !== 'Identifier' || !parent) return []
     const owner: Partial<Record<'key' | 'property' | 'right' | 'computed', unknown>> & {
@@ -89,7 +88,7 @@ function namesUsedIn(text: string, file: string): Set<string> {
     return isProperty || owner.type.startsWith('Import') ? [] : [node.name]
   })
   return new Set(names)
-}
+})
 
 /** @returns null if the file also exports all the names of another. */
 export function exportedNames(text: string, file: string): string[] | null {
@@ -106,7 +105,6 @@ export function importedNames(text: string, file: string): string[] {
   )
 }
 
-export function importsOf(text: string, file: string): ImportDeclaration[] {
-  const { body } = parseSync(file, text).program
-  return body.filter((statement) => statement.type === 'ImportDeclaration')
-}
+export const importsOf = memoize((text, file): readonly ImportDeclaration[] =>
+  parseSync(file, text).program.body.filter((node) => node.type === 'ImportDeclaration'),
+)

@@ -11,14 +11,13 @@ import {
   type Declaration,
   leavesByName,
   memberName,
-  parseDeclarations,
-  parseLeaves,
   printBlock,
 } from '../../../base/source/declarations.ts'
 import { nameOf } from '../../../base/source/syntax-tree.ts'
 import { type TextEdit, withEdits } from '../../../base/source/text.ts'
 import { importedNames } from './imports.ts'
 import { findMemberUses, type MemberUse } from './member-uses.ts'
+import { blockOf, leavesOf } from './parse.ts'
 
 /** New names without their class, by old names like `ConsensusModule.electionTimer`. */
 export type Renames = ReadonlyMap<string, string>
@@ -158,7 +157,7 @@ export function withPrivateNames(
 ): string {
   if (!student.includes('this.#')) return solution
   const own = leavesByName(student, file)
-  const renames = parseLeaves(solution, file)
+  const renames = leavesOf(solution, file)
     .filter(({ name }) => !own.has(name) && own.has(name.replace('.', '.#')))
     .map(({ name }) => [name, `#${memberName(name)}`] as const)
   return rename(solution, file, new Map(renames))
@@ -175,11 +174,11 @@ export function withPublicMembers(
 ): string {
   const isPrivate = ({ text }: Declaration) => text.startsWith('private ')
   const publicNames = new Set(
-    parseLeaves(solution, file)
+    leavesOf(solution, file)
       .filter((leaf) => !isPrivate(leaf))
       .map(({ name }) => name),
   )
-  const ownNames = parseLeaves(student, file).map(({ name }) => name)
+  const ownNames = leavesOf(student, file).map(({ name }) => name)
   const renames = ownNames.flatMap((name): [string, string][] => {
     const plain = name.replace('.#', '.')
     const isHidden = publicNames.has(plain) && !ownNames.includes(plain)
@@ -193,7 +192,5 @@ export function withPublicMembers(
       return { ...member, text: member.text.replace(/^private /, '') }
     }),
   })
-  return printBlock(
-    publish(parseDeclarations(rename(student, file, new Map(renames)), file)),
-  )
+  return printBlock(publish(blockOf(rename(student, file, new Map(renames)), file)))
 }

@@ -11,8 +11,8 @@ import {
   specifierFor,
 } from '../../../base/parts/imports.ts'
 import { wordsIn } from '../../../base/parts/renamed-identifiers.ts'
-import { parseLeaves } from '../../../base/source/declarations.ts'
 import { findSyntaxError } from '../../../base/source/definitions.ts'
+import { leavesOf } from '../editing/parse.ts'
 import { GIVEN_CODE, parseRecord, withFingerprintsOf } from '../given-code.ts'
 import type { Original } from './archive.ts'
 import { importRepairer } from './imports.ts'
@@ -173,7 +173,7 @@ function recordedDeclarations(
   const base = origin?.original.solved.get(origin.file) ?? text
   const record = parseRecord(own.get(GIVEN_CODE) ?? '')
   if (!/^src\/.*\.ts$/.test(file) || record.size === 0 || base === text) return new Set()
-  const [theirs = [], ours = []] = [text, base].map((code) => parseLeaves(code, file))
+  const [theirs = [], ours = []] = [text, base].map((code) => leavesOf(code, file))
   const notYetAdded = ours.filter(
     ({ name, fingerprint }) =>
       !record.has(fingerprint) && theirs.every((each) => each.name !== name),

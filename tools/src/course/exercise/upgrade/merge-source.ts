@@ -5,13 +5,13 @@ import {
   type Declaration,
   isUnnamed,
   membersUsedBy,
-  parseDeclarations,
   printBlock,
 } from '../../../base/source/declarations.ts'
 import { findSyntaxError } from '../../../base/source/definitions.ts'
 import { withUsed } from '../carry/carry.ts'
 import { isWritten } from '../editing/bodies.ts'
 import { importedNames, importsOf, withOwnImports } from '../editing/imports.ts'
+import { blockOf } from '../editing/parse.ts'
 import {
   findCollisions,
   rename,
@@ -54,7 +54,7 @@ type Members = Versions<Declaration | undefined>
 
 export function mergeSource(texts: Versions<string>, rules: SourceRules): MergedSource {
   const { file } = rules
-  const parse = (text: string) => parseDeclarations(text, file)
+  const parse = (text: string) => blockOf(text, file)
   const published = withPublicMembers(texts.own, texts.newSolved, file)
   const ours = mapVersions(texts, (text) => withPrivateNames(text, published, file))
   const renamed = findCollisions(

@@ -2,10 +2,10 @@
 import {
   type Declaration,
   isUnnamed,
-  parseDeclarations,
   printWithout,
 } from '../../../base/source/declarations.ts'
 import { withOwnImports } from '../editing/imports.ts'
+import { blockOf } from '../editing/parse.ts'
 import type { Original } from './archive.ts'
 import { normalize } from './merge-lines.ts'
 import type { Versions } from './merge-source.ts'
@@ -55,7 +55,7 @@ function move(
       ? text.replace(current.lead + current.text, () => code)
       : `${text}${code}\n`
     target[version] = withOwnImports(replaced, source[version], to)
-    source[version] = printWithout(parseDeclarations(source[version], from), [name])
+    source[version] = printWithout(blockOf(source[version], from), [name])
   }
   files.set(from, source).set(to, target)
 }
@@ -75,7 +75,7 @@ function isSource(file: string): boolean {
 }
 
 function membersOf(text: string): Declaration[] {
-  return parseDeclarations(text, 'a.ts').members.filter((each) => !isUnnamed(each))
+  return blockOf(text, 'a.ts').members.filter((each) => !isUnnamed(each))
 }
 
 function find(text: string, name: string): Declaration | undefined {
