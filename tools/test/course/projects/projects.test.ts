@@ -26,10 +26,20 @@ async function expectSuccess(command: string): Promise<string> {
   return output
 }
 
+/** Each run compiles only what has changed since the last. Both caches go by content. */
+const VITEST =
+  'node --no-turbo-inlining --single-threaded-gc node_modules/vitest/vitest.mjs run ' +
+  '--experimental.fsModuleCache --experimental.fsModuleCachePath="$PWD/dist/vitest"'
+
+function expectToCompile(part: string): Promise<string> {
+  const cache = `--incremental --tsBuildInfoFile ${part}/dist/types.json`
+  return expectSuccess(`node_modules/.bin/tsc -p ${part} --singleThreaded ${cache}`)
+}
+
 /** @param filter Vitest's arguments. */
 async function runTests(part: string, filter: string, environment = '') {
   const report = join(scratch.folder, 'report.json')
-  const vitest = `npx vitest run ${filter} --reporter=json --outputFile='${report}'`
+  const vitest = `${VITEST} ${filter} --reporter=json --outputFile='${report}'`
   await scratch.run(`rm -f '${report}'; cd ${part} && ${environment} ${vitest}`)
   const { testResults }: JsonTestResults = JSON.parse(readFileSync(report, 'utf8'))
   for (const { name, message } of testResults) expect(message, name).toBe('')
@@ -70,7 +80,7 @@ describe.each(PROJECTS)('$name', ({ name, part, bugs, designs }) => {
   })
 
   test('before any work, the tests compile, and each says where to start', async () => {
-    await expectSuccess(`npx tsc -p ${part}`)
+    await expectToCompile(part)
     const { count, failures } = await runTests(part, name)
     expect(failures.map(({ message }) => message)).toEqual(
       Array(count).fill(expect.stringMatching(/^Error: Start in /)),
@@ -79,8 +89,9 @@ describe.each(PROJECTS)('$name', ({ name, part, bugs, designs }) => {
 
   test('our solution compiles, and passes', async () => {
     await solve()
-    await expectSuccess(`npx tsc -p ${part}`)
-    expect((await runTests(part, name)).failures).toEqual([])
+    await expectToCompile(part)
+    // The next test has many seeds.
+    expect((await runTests(part, name, 'RAFT_SEEDS=2')).failures).toEqual([])
   })
 
   test("our solution passes with the page's command", EXHAUSTIVE, async () => {
