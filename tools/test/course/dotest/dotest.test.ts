@@ -3,23 +3,23 @@
 /**
  * End-to-end tests of dotest.sh, in a copy of the repository with spaces in its path.
  */
-import {
-  cpSync,
-  mkdirSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs'
+import { cpSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { execa } from 'execa'
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import type { JsonTestResults } from 'vitest/node'
 import { ROOT } from '../../../src/base/cli/root.ts'
 import { WarmProcess } from '../../repo/docs/scratch.ts'
-import { sharedTempFolder, writeFiles } from '../../support/temp-folder.ts'
+import { type Files, sharedTempFolder, writeFiles } from '../../support/temp-folder.ts'
+import { skipTypeChecks } from './type-checks.ts'
 
-const COPIED_FILES = ['dotest.sh', 'package.json', 'pnpm-lock.yaml', 'vitest.config.ts']
+const COPIED_FILES = [
+  'dotest.sh',
+  'package.json',
+  'pnpm-lock.yaml',
+  'tsconfig.json',
+  'vitest.config.ts',
+]
 const COPIED_FOLDERS = ['scripts', 'tools', 'part1']
 
 /** Enough to start processes on a busy machine. */
@@ -29,17 +29,38 @@ const sandbox = sharedTempFolder()
 const repoCopy = join(sandbox, 'a copy')
 const otherFolder = join(sandbox, 'another folder')
 
+const readFixture = (name: string) =>
+  readFileSync(join(import.meta.dirname, `fixtures/${name}.txt`), 'utf8')
+
+function copy(from: string, to: string, excluded: RegExp): void {
+  const filter = (path: string) => !excluded.test(path)
+  const options = { recursive: true, verbatimSymlinks: true, filter }
+  cpSync(join(ROOT, from), join(repoCopy, to), options)
+}
+
+/** Part 1 with only these tests, so that a run doesn't load or rerun all of ours. */
+function addPart(name: string, tests: Files): void {
+  copy('part1', name, /\.test\.ts$/)
+  writeFiles(join(repoCopy, name, 'test'), tests)
+}
+
 beforeAll(() => {
   mkdirSync(otherFolder)
-  for (const name of [...COPIED_FILES, ...COPIED_FOLDERS]) {
-    const options = { recursive: true, verbatimSymlinks: true }
-    cpSync(join(ROOT, name), join(repoCopy, name), options)
-  }
+  // The caches are only valid where they were made.
+  for (const name of [...COPIED_FILES, ...COPIED_FOLDERS])
+    copy(name, name, /tools\/dist$/)
   symlinkSync(join(ROOT, 'node_modules'), join(repoCopy, 'node_modules'))
-  const fixtures = join(ROOT, 'tools/test/course/dotest/fixtures')
-  cpSync(join(fixtures, 'failing.txt'), join(repoCopy, 'part1/test/fixture.test.ts'))
-  writeFiles(repoCopy, { 'part8/test/lab.ts': '' })
-  cpSync(join(fixtures, 'broken.txt'), join(repoCopy, 'part8/test/broken.test.ts'))
+  skipTypeChecks(repoCopy)
+  writeFiles(repoCopy, {
+    'part1/test/fixture.test.ts': readFixture('failing'),
+    'part8/test/lab.ts': '',
+    'part8/test/broken.test.ts': readFixture('broken'),
+  })
+  const fixtures = ['attempts', 'failing', 'once', 'own-styles', 'two-servers']
+  addPart(
+    'part4',
+    Object.fromEntries(fixtures.map((name) => [`${name}.test.ts`, readFixture(name)])),
+  )
 })
 
 let warmProcess: WarmProcess | null = null
@@ -141,30 +162,19 @@ describe('dotest.sh', { timeout: TIMEOUT_MS }, () => {
   })
 
   test('reports the same details for a test that builds its own harness', async () => {
-    const run = await dotestWarm(['part1', 'by hand'])
+    const run = await dotestWarm(['part4', 'by hand'])
     expect(run.exitCode).toBe(1)
     expect(run.output).toContain('AssertionError: by hand: expected 1 to be 9')
     // Vitest's diff colors are stripped, since this isn't a terminal.
     expect(run.output).toMatch(/^ *[+] Received$/m)
-    const replay = "./dotest.sh part1 'a harness made by hand' --seed 7"
+    const replay = "./dotest.sh part4 'a harness made by hand' --seed 7"
     expect(run.output).toContain(`replay: ${replay}`)
     expect(run.output).toMatch(/TEST +fails: by hand: expected 1 to be 9/)
     expect(readFileSync(new URL(run.timeline), 'utf8')).toContain('data-status="fail"')
   })
 
   test('a rule test’s servers share one short log, with the messages fed in', async () => {
-    const file = join(repoCopy, 'part1/test/mine.test.ts')
-    onTestFinished(() => rmSync(file))
-    writeFileSync(
-      file,
-      `import { test } from 'vitest'
-      import { startServer, vote } from './support/rules-setup.ts'
-      test('two servers', () => {
-        startServer(3).server.requestVote({ ...vote(5, 1), pad: 'x'.repeat(1e6) })
-        startServer(3).server.requestVote(vote(2, 2))
-      })`,
-    )
-    const run = await dotestWarm(['part1', 'two servers'])
+    const run = await dotestWarm(['part4', 'two servers'])
     expect(run.output).toMatch(/ 0 +Follower +t0 +receives RequestVote from 1 {2}term=5/)
     expect(run.output).toMatch(/ 0#2 +Follower +t2 +replies to .* voteGranted=true/)
     expect(run.output.match(/^timeline/gm)).toHaveLength(1)
@@ -175,10 +185,7 @@ describe('dotest.sh', { timeout: TIMEOUT_MS }, () => {
   })
 
   test('the log of a learner’s own test agrees with Vitest’s verdict', async () => {
-    const file = join(repoCopy, 'part1/test/mine.test.ts')
-    onTestFinished(() => rmSync(file))
-    cpSync(join(ROOT, 'tools/test/course/dotest/fixtures/own-styles.txt'), file)
-    const run = await dotestWarm(['part1', 'own style'])
+    const run = await dotestWarm(['part4', 'own style'])
     const lines = readLog(run.log)
     const linesOf = (name: string) => lines.filter(({ test }) => test.endsWith(name))
     const verdicts = {
@@ -218,14 +225,8 @@ describe('dotest.sh', { timeout: TIMEOUT_MS }, () => {
   })
 
   describe('with concurrent, retry and repeats', () => {
-    const file = join(repoCopy, 'part1/test/attempts.test.ts')
-    beforeAll(() =>
-      cpSync(join(ROOT, 'tools/test/course/dotest/fixtures/attempts.txt'), file),
-    )
-    afterAll(() => rmSync(file))
-
     test('each attempt has its own log, steps and verdict', async () => {
-      const run = await dotestWarm(['part1', 'attempts'])
+      const run = await dotestWarm(['part4', 'attempts'])
       expect(run.output.match(/^(PASS .* fail|FAIL .* pass):.*/gm)).toBeNull()
       expect(run.output.match(/^(PASS|FAIL) /gm)).toHaveLength(41)
       const lines = readLog(run.log)
@@ -261,14 +262,14 @@ describe('dotest.sh', { timeout: TIMEOUT_MS }, () => {
     })
 
     test('the seed to replay is that of the repeat that failed', async () => {
-      const run = await dotestWarm(['part1', 'alone > fail: repeats', '--seeds', '1'])
+      const run = await dotestWarm(['part4', 'alone > fail: repeats', '--seeds', '1'])
       expect(run.output).toContain('Seed 2 is the first that fails')
     })
 
     test.each(['shared cluster', 'cluster that a hook stops'])(
       'the final checks of a %s fail the run',
       async (suite) => {
-        const run = await dotestWarm(['part1', suite])
+        const run = await dotestWarm(['part4', suite])
         expect(run.exitCode).toBe(1)
         expect(run.output.match(/^ +replay: /gm)).toHaveLength(1)
         expect(readLog(run.log).at(-1)).toMatchObject({ test: suite, status: 'fail' })
@@ -279,7 +280,7 @@ describe('dotest.sh', { timeout: TIMEOUT_MS }, () => {
       const vitest = join(ROOT, 'node_modules/vitest/vitest.mjs')
       const args = [vitest, 'run', 'attempts', '--reporter=json']
       const { stdout } = await execa(process.execPath, args, {
-        cwd: join(repoCopy, 'part1'),
+        cwd: join(repoCopy, 'part4'),
         env: { CI: '', RAFT_SEEDS: '1' },
         reject: false,
       })
@@ -295,16 +296,16 @@ describe('dotest.sh', { timeout: TIMEOUT_MS }, () => {
   })
 
   test('finds the first failing seed and shows its timeline', async () => {
-    const run = await dotestWarm(['part1', 'from', 'seed', '3', 'on', '--seeds', '10'])
+    const run = await dotestWarm(['part4', 'from', 'seed', '3', 'on', '--seeds', '10'])
     expect(run.exitCode).toBe(1)
     expect(run.output).toContain('Seed 3 is the first that fails')
     expect(run.output).toMatch(/TEST +line 10 +✕ expect\(h\.run\.seed.* → 3$/m)
-    expect(run.log).toContain(join('timelines', 'part1', 'seed-3'))
+    expect(run.log).toContain(join('timelines', 'part4', 'seed-3'))
     expect(run.timeline).toMatch(/seed-3\/.*\.html$/)
-    const repeated = await dotestWarm(['part1/src/raft.ts:1'])
+    const repeated = await dotestWarm(['part4/src/raft.ts:1'])
     expect(repeated.output).toMatch(/^Repeating .*from seed 3 on”, with seed 3/)
     expect(repeated).toMatchObject({ exitCode: 1, log: run.log })
-    const passing = await dotestWarm(['part1', 'from seed 3 on', '--seeds', '2'])
+    const passing = await dotestWarm(['part4', 'from seed 3 on', '--seeds', '2'])
     expect(passing.output).toContain('Seeds 1 to 2 all passed.')
     expect(passing.output).not.toContain('becomes Leader')
     expect(passing.exitCode).toBe(0)
@@ -324,46 +325,22 @@ describe('dotest.sh', { timeout: TIMEOUT_MS }, () => {
   })
 
   test('links the timeline of a rule test that fails in a whole part', async () => {
-    const file = join(repoCopy, 'part1/test/rules-mine.test.ts')
-    const fixture = join(repoCopy, 'part1/test/fixture.test.ts')
-    const saved = readFileSync(fixture)
-    onTestFinished(() => {
-      rmSync(file)
-      writeFileSync(fixture, saved)
-    })
-    rmSync(fixture)
-    writeFileSync(
-      file,
-      `import { expect, test } from 'vitest'
+    addPart('part5', {
+      'rules-mine.test.ts': `import { expect, test } from 'vitest'
       import { startServer } from './support/rules-setup.ts'
+      test('a rule that holds', () => void startServer(3))
       test('my rule', () => expect(startServer(3).votes).toHaveLength(1))`,
-    )
-    const run = await dotestWarm(['part1', '--quick'])
+    })
+    const run = await dotestWarm(['part5', '--quick'])
     expect(run.timeline).toMatch(/my-rule\.html$/)
     expect(readFileSync(new URL(run.timeline), 'utf8')).toContain('data-status="fail"')
   })
 
   test('tells a timeout from a failure that does not repeat', async () => {
-    const file = join(repoCopy, 'part1/test/once.test.ts')
-    onTestFinished(() => rmSync(file))
-    writeFileSync(
-      file,
-      `import { expect, test } from 'vitest'
-      import { Harness } from './harness.ts'
-      const isReplay = Boolean(process.env.RAFT_LOG)
-      test('once asleep', { timeout: isReplay ? 0 : 2000 }, async () => {
-        await Harness.create(1, { seed: 1 })
-        if (!isReplay) await new Promise(() => {})
-      })
-      test('once wrong', async () => {
-        await Harness.create(1, { seed: 1 })
-        expect(isReplay).toBe(true)
-      })`,
-    )
-    const asleep = await dotestWarm(['part1', 'once asleep', '--seeds', '1'])
+    const asleep = await dotestWarm(['part4', 'once asleep', '--seeds', '1'])
     expect(asleep.output).toMatch(/The replay passed\. The first run timed out.*2000ms/s)
     expect(asleep.output).not.toContain('deterministic')
-    const wrong = await dotestWarm(['part1', 'once wrong', '--seeds', '1'])
+    const wrong = await dotestWarm(['part4', 'once wrong', '--seeds', '1'])
     expect(wrong.output).toMatch(/not deterministic.*expected false to be true/s)
     expect([asleep.exitCode, wrong.exitCode]).toEqual([1, 1])
   })
@@ -422,7 +399,7 @@ describe('dotest.sh', { timeout: TIMEOUT_MS }, () => {
   })
 
   test('runs in real time over gRPC', async () => {
-    const run = await dotest(['part1', 'cluster of one', '--network', 'grpc'])
+    const run = await dotestWarm(['part1', 'cluster of one', '--network', 'grpc'])
     expect(run.output).toMatch(/becomes Leader of term 1/)
     expect(run.log).toContain('seed-1-grpc')
     expect(run.exitCode).toBe(0)
