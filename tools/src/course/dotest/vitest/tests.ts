@@ -71,17 +71,12 @@ export class PartTests {
   private isCancelled = false
 
   static async open(root: string, part: string): Promise<PartTests> {
-    const config = { ...preparePart(root, part), ...prebuiltLibraries() }
     const setupFiles = [join(import.meta.dirname, 'setup.ts')]
+    const config = { ...preparePart(root, part), ...prebuiltLibraries(), setupFiles }
     const overrides = new Map<string, string>()
     const plugins = [guardPlugin(config.root, part, overrides)]
     const cache = new TestListCache(config.root)
-    return await PartTests.openWithConfig(
-      { ...config, setupFiles },
-      plugins,
-      cache,
-      overrides,
-    )
+    return await PartTests.openWithConfig(config, plugins, cache, overrides)
   }
 
   /**
