@@ -1,6 +1,6 @@
 /**
  * Vitest loads a test's modules one by one, and most of them belong to the simulator.
- * The bundle of dotest.sh has the same code in a few files that Node loads directly.
+ * The program's own bundle has the same code in a few files that Node loads directly.
  */
 import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -10,7 +10,7 @@ import { slashed } from '../../../base/cli/platform.ts'
 /** The bundler rewrites `import.meta.dirname` to the source's directory, but not this. */
 const BUNDLE_DIR = dirname(import.meta.filename)
 
-/** The bundle's entry points (see bin/dotest.js), and the imports that each serves. */
+/** The bundle's entry points (see bin/compiled.js), and the imports that each serves. */
 const IMPORT_PATTERNS = {
   harness: /^tools\/harness$/,
   simulator: /^tools\/simulator$/,

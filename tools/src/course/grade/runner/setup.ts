@@ -4,7 +4,7 @@ import { appendFileSync } from 'node:fs'
 import { afterEach, beforeEach } from 'vitest'
 import { muteConsole } from '../../../base/cli/terminal/mute-console.ts'
 import { clearRunaway } from '../../../sim/diagnose/runaway.ts'
-import { guardTests } from '../../../sim/diagnose/test-setup.ts'
+import { guardTests } from '../../../sim/harness/for-setup.ts'
 import { randomStreams } from '../../../sim/simulator/random.ts'
 
 muteConsole((call) =>

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path'
 import type { VitestPluginContext } from 'vitest/node'
 import { readText } from '../../../base/cli/files/read-text.ts'
 import { cacheFolder } from '../../../base/cli/files/writable.ts'
-import { slashed } from '../../../base/cli/platform.ts'
+import { relativePath, slashed } from '../../../base/cli/platform.ts'
 import { ROOT } from '../../../base/cli/root.ts'
 import { muteConsole } from '../../../base/cli/terminal/mute-console.ts'
 import { workerCount } from '../../../base/cli/workers.ts'
@@ -28,6 +28,7 @@ import {
 } from '../../../sim/explore/workers/explorer.ts'
 import { isOutOfMemory } from '../../dotest/failure.ts'
 import { guardPlugin } from '../../dotest/vitest/guard-plugin.ts'
+import { prebuiltLibraries } from '../../dotest/vitest/prebuilt.ts'
 import { LoadError, PartTests, standaloneConfig } from '../../dotest/vitest/tests.ts'
 import type { SourceOverrides } from '../../exercise/solution-patcher.ts'
 import { findEarlyViolation } from './early-violation.ts'
@@ -52,6 +53,8 @@ const DURATION_S = 5
 const HANG_TIMEOUT_MS = 10_000
 /** Once a test has failed, there is something to report, so don't wait for a slow one. */
 const CPU_LIMIT_AFTER_FAILURE_S = 3
+/** The prefix of a module that re-exports one of the student's files. */
+const STAND_IN = '\0student:'
 
 muteConsole((call) =>
   appendFileSync(process.env.RAFT_GRADE_LOGGED ?? '', `${JSON.stringify(call)}\n`),
@@ -108,6 +111,7 @@ async function load({
   const cache = cacheFolder(`grade-${part}`)
   const config = {
     ...standaloneConfig(join(ROOT, part), [...files, ...pickFrom]),
+    ...prebuiltLibraries(),
     // The watchdog counts CPU time instead.
     testTimeout: 0,
     hookTimeout: 0,
@@ -142,22 +146,33 @@ function needsGuards(file: string): boolean {
   return /^src\/.+\.ts$/.test(file)
 }
 
-/** Makes the part's tests import the student's files instead of the part's `src`. */
+/**
+ * Makes the part's tests import the student's files instead of the part's `src`. They do so
+ * through stand-ins, so that a compiled test is the same for any folder and can be cached.
+ */
 function redirectSourcesPlugin(part: string, folder: string) {
-  const testDir = join(ROOT, part, 'test')
+  const partDir = join(ROOT, part)
+  const redirect = (path: string, from: string) => {
+    const source = sourceInCopy(partDir, folder, { path, from })
+    return source && slashed(source)
+  }
+  const isOwn = (id: string) => id.startsWith(slashed(folder)) || id.startsWith(STAND_IN)
   return {
     name: 'redirect-sources',
     enforce: 'pre' as const,
     resolveId(path: string, importer = '') {
-      const from = dirname(importer)
-      const source = sourceInCopy(join(ROOT, part), folder, { path, from })
-      return source && slashed(source)
+      if (path.startsWith(STAND_IN)) return path
+      const source = redirect(path, dirname(importer))
+      if (!source || isOwn(importer)) return source
+      return STAND_IN + relativePath(join(partDir, 'test'), join(importer, '..', path))
     },
-    // Cache compiled files, except for tests and the student's files.
+    load(id: string) {
+      if (!id.startsWith(STAND_IN)) return null
+      const source = redirect(id.slice(STAND_IN.length), join(partDir, 'test'))
+      return `export * from ${JSON.stringify(source)}`
+    },
     configureVitest({ experimental_defineCacheKeyGenerator }: VitestPluginContext) {
-      experimental_defineCacheKeyGenerator(({ id }) =>
-        [testDir, folder].some((dir) => id.startsWith(slashed(dir))) ? false : null,
-      )
+      experimental_defineCacheKeyGenerator(({ id }) => (isOwn(id) ? false : null))
     },
   }
 }
