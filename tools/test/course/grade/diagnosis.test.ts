@@ -3,6 +3,7 @@
 
 import { expect, test, vi } from 'vitest'
 import { quote } from '../../support/quote.ts'
+import { exhaustiveUnless } from '../../support/sizes.ts'
 import { SLOW, solutionWith } from '../exercise/copy.ts'
 import { gradeFolder } from './grade-folder.ts'
 
@@ -19,29 +20,33 @@ function gradeWith(...edits: [from: string, to: string][]) {
   return gradeFolder(solutionWith('part1', ...edits), options)
 }
 
-test.each([
+for (const [code, name, fix] of [
   ['return setTimeout(f, ms)', 'setTimeout', 'this.clock.setTimeout'],
   [
     'await new Promise((r) => this.clock.setTimeout(() => r(0), ms)); f()',
     'await',
     '(reply) =>',
   ],
-])('a helper that runs %s is blamed, not its caller', SLOW, async (code, name, fix) => {
-  const head = `private ${name === 'await' ? 'async' : ''} after(f: () => void, ms: number)`
-  const { failure } = await gradeWith(
-    [
-      quote('part1', 'this.electionTimer = this.clock.setTimeout'),
-      'this.electionTimer = this.after',
-    ],
-    [INSERTION_POINT, `${head} {\n${code}\n}\n${INSERTION_POINT}`],
-  )
-  expect(failure?.why).toContain(`after uses ${name},`)
-  expect(failure?.mistake).toMatch(/^exercises\/part1\/src\/raft\.ts:\d+, after$/)
-  expect(failure?.details).toContain(`| ${code}`)
-  expect(failure?.details).toContain(fix)
-  expect(failure?.run).toBeUndefined()
-  expect(onMutedOutput).not.toHaveBeenCalled()
-})
+] as const)
+  test(`a helper that runs ${code} is blamed, not its caller`, {
+    ...SLOW,
+    ...exhaustiveUnless(name === 'setTimeout'),
+  }, async () => {
+    const head = `private ${name === 'await' ? 'async' : ''} after(f: () => void, ms: number)`
+    const { failure } = await gradeWith(
+      [
+        quote('part1', 'this.electionTimer = this.clock.setTimeout'),
+        'this.electionTimer = this.after',
+      ],
+      [INSERTION_POINT, `${head} {\n${code}\n}\n${INSERTION_POINT}`],
+    )
+    expect(failure?.why).toContain(`after uses ${name},`)
+    expect(failure?.mistake).toMatch(/^exercises\/part1\/src\/raft\.ts:\d+, after$/)
+    expect(failure?.details).toContain(`| ${code}`)
+    expect(failure?.details).toContain(fix)
+    expect(failure?.run).toBeUndefined()
+    expect(onMutedOutput).not.toHaveBeenCalled()
+  })
 
 test('harmless lines do not hide a typo', SLOW, async () => {
   const { failure, diagnoses } = await gradeWith(

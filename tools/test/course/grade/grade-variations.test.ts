@@ -29,13 +29,17 @@ for (const name of variationNames()) {
   })
 }
 
-test.each([
+for (const [setting, value, method] of [
   ['heartbeatInterval', '50', 'sendHeartbeats'],
   ['electionTimeout', '[150, 300]', 'resetElectionTimer'],
-])('a hard-coded %s is rejected', SLOW, async (setting, value, method) => {
-  const folder = copySolution('part1')
-  replaceInFile(folder, 'src/raft.ts', `this.timing.${setting}`, value)
-  const { failure, percent } = await gradeFolder(folder, SEEDS)
-  expect(percent).toBeLessThan(100)
-  expect(failure?.mistake).toContain(method)
-})
+] as const)
+  test(`a hard-coded ${setting} is rejected`, {
+    ...SLOW,
+    ...exhaustiveUnless(setting === 'electionTimeout'),
+  }, async () => {
+    const folder = copySolution('part1')
+    replaceInFile(folder, 'src/raft.ts', `this.timing.${setting}`, value)
+    const { failure, percent } = await gradeFolder(folder, SEEDS)
+    expect(percent).toBeLessThan(100)
+    expect(failure?.mistake).toContain(method)
+  })

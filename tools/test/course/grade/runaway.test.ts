@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { quote } from '../../support/quote.ts'
+import { exhaustiveUnless } from '../../support/sizes.ts'
 import { SLOW, solutionWith } from '../exercise/copy.ts'
 import { gradeFolder } from './grade-folder.ts'
 
@@ -51,10 +52,13 @@ test('an endless chain of RPCs is named', SLOW, async () => {
   expect(failure?.mistake).toBe(`${location}, sendAppendEntries`)
 })
 
-test.each(['for (;;);', 'for (const a = []; ; ) a.push(Array(1e6).fill(0.5))'])(
-  'the explorer names the loop %s',
-  SLOW,
-  async (loop) => {
+const LOOPS = ['for (const a = []; ; ) a.push(Array(1e6).fill(0.5))', 'for (;;);']
+
+for (const loop of LOOPS)
+  test(`the explorer names the loop ${loop}`, {
+    ...SLOW,
+    ...exhaustiveUnless(loop === LOOPS[0]),
+  }, async () => {
     const {
       failure,
       place: location,
@@ -66,5 +70,4 @@ test.each(['for (;;);', 'for (const a = []; ; ) a.push(Array(1e6).fill(0.5))'])(
     expect(failure?.why).toMatch(/^countVotes is stuck in .*loop.* \(explorer seed 1,/)
     expect(failure?.mistake).toBe(`${location}, countVotes`)
     expect(steps.at(-1)?.state).toBe('fails')
-  },
-)
+  })
