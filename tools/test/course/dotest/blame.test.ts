@@ -9,6 +9,7 @@ import { hideSlowShutdownWarning } from '../../../src/course/dotest/vitest/pool-
 import { ScratchRepo } from '../../repo/docs/scratch.ts'
 import { GIT_OPTIONS } from '../../support/git.ts'
 import { quote } from '../../support/quote.ts'
+import { skipTypeChecks } from './type-checks.ts'
 
 /**
  * Undoing `timing` hides the bug from the failed seed, but not from all seeds.
@@ -73,6 +74,7 @@ describe('in a clone', { tags: 'slow' }, () => {
   let repo: ScratchRepo
   beforeAll(async () => {
     repo = new ScratchRepo(ROOT)
+    skipTypeChecks(repo.folder)
     await repo.run(`git add part1/src && ${GIT} commit -qm start && git branch received`)
     await repo.run('git branch --set-upstream-to received')
   })

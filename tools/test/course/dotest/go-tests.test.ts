@@ -7,34 +7,44 @@ import { fillGoPage, GO_PAGE } from '../../../../scripts/docs/go-page.ts'
 import { ROOT } from '../../../src/base/cli/root.ts'
 import { goTestsOf } from '../../../src/course/dotest/go-tests.ts'
 import { describeNoMatch, selectGoTests } from '../../../src/course/dotest/select.ts'
+import { exhaustiveUnless } from '../../support/sizes.ts'
 
 const read = (file: string) => readFileSync(join(ROOT, file), 'utf8')
 const namesIn = (part: string) => [...goTestsOf(part).values()].map(({ name }) => name)
 const select = async (part: string, pattern: string, names = namesIn(part)) =>
   (await selectGoTests(names, pattern, part)).map(({ name }) => name)
 
-// Going through the part's own vitest.config.ts checks that too.
-test.each(['part1', 'part2', 'part3', 'part4', 'part5'])(
-  '%s has every test in the table',
-  { tags: 'slow' },
-  async (part) => {
-    const cwd = join(ROOT, part)
-    const wanted = [...goTestsOf(part).values()]
-    const files = [...new Set(wanted.map(({ file }) => file))]
-    const { stdout } = await execa({
-      cwd,
-      preferLocal: true,
-    })`vitest list ${files} --json`
-    const found: string[] = JSON.parse(stdout).map(
-      (each: { file: string; name: string }) =>
-        `${relative(cwd, each.file)} ${each.name}`,
-    )
-    expect(
-      wanted.filter(({ file, name }) => !found.includes(`${file} ${name}`)),
-    ).toEqual([])
-    expect(found.filter((each) => !each.startsWith('test/'))).toEqual([])
-  },
+const PARTS = ['part1', 'part2', 'part3', 'part4', 'part5']
+
+/** Lists the table's test files with the Vitest configuration that is in `cwd`. */
+async function expectListed(parts: readonly string[], cwd: string): Promise<void> {
+  const wanted = parts.flatMap((part) =>
+    [...goTestsOf(part).values()].map(({ file, name }) => ({
+      file: join(ROOT, part, file),
+      name,
+    })),
+  )
+  const files = [...new Set(wanted.map(({ file }) => relative(cwd, file)))]
+  const { stdout } = await execa({ cwd, preferLocal: true })`vitest list ${files} --json`
+  const found: typeof wanted = JSON.parse(stdout)
+  const keyOf = ({ file, name }: (typeof wanted)[number]) => `${file} ${name}`
+  const keys = new Set(found.map(keyOf))
+  expect(wanted.filter((each) => !keys.has(keyOf(each)))).toEqual([])
+  const isInParts = (file: string) =>
+    parts.some((part) => file.startsWith(join(ROOT, part, 'test/')))
+  expect(found.filter(({ file }) => !isInParts(file))).toEqual([])
+}
+
+test('the parts have every test in the table', { tags: 'slow' }, () =>
+  expectListed(PARTS, ROOT),
 )
+
+for (const part of PARTS) {
+  const tags = ['slow', ...exhaustiveUnless(part === 'part1').tags]
+  test(`${part}’s own vitest.config.ts finds them too`, { tags }, () =>
+    expectListed([part], join(ROOT, part)),
+  )
+}
 
 test('a Go name depends on the part, and a whole name beats a prefix', async () => {
   expect(await select('part3', 'TestCrashFollower')).toEqual([
