@@ -121,7 +121,7 @@ export function isGoneFor(
   }
 }
 
-function exportsOf(path: string): string[] | null {
+function exportsOf(path: string): readonly string[] | null {
   return path.endsWith('.ts') && existsSync(path)
     ? exportedNames(readText(path), path)
     : null

@@ -91,13 +91,13 @@ const namesUsedIn = memoize((text, file): ReadonlySet<string> => {
 })
 
 /** @returns null if the file also exports all the names of another. */
-export function exportedNames(text: string, file: string): string[] | null {
+export const exportedNames = memoize((text, file): readonly string[] | null => {
   const entries = parseSync(file, text).module.staticExports.flatMap(
     (each) => each.entries,
   )
   if (entries.some(({ importName }) => importName.kind === 'AllButDefault')) return null
   return entries.flatMap(({ exportName }) => exportName.name ?? [])
-}
+})
 
 export function importedNames(text: string, file: string): string[] {
   return importsOf(text, file).flatMap(({ specifiers }) =>

@@ -211,10 +211,11 @@ function mergeFile(
   if (texts.oldGiven === '') return texts.own
   const isUnchanged = oldGiven === newGiven && oldSolved === newSolved
   const isSource = file.endsWith('.ts')
-  const error = isSource ? findSyntaxError(texts.own, file) : null
-  if (isUnchanged && (error || recorded.size === 0)) return texts.own
+  const syntaxError = () => isSource && findSyntaxError(texts.own, file)
+  if (isUnchanged && (recorded.size === 0 || syntaxError())) return texts.own
   if (own === oldGiven) return texts.newGiven || null
   if (own === oldSolved) return texts.newSolved || null
+  const error = syntaxError()
   if (error)
     throw new UsageError(`${oldPath} has a syntax error at ${error}; fix that first`)
   if (!isUnchanged) report.merged.push(file)
