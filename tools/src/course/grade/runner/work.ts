@@ -161,7 +161,8 @@ function redirectSourcesPlugin(part: string, folder: string) {
     name: 'redirect-sources',
     enforce: 'pre' as const,
     resolveId(path: string, importer = '') {
-      if (path.startsWith(STAND_IN)) return path
+      // Vite would follow a link, and the overrides and guards go by the link's path.
+      if (path.startsWith(STAND_IN) || importer.startsWith(STAND_IN)) return path
       const source = redirect(path, dirname(importer))
       if (!source || isOwn(importer)) return source
       return STAND_IN + relativePath(join(partDir, 'test'), join(importer, '..', path))
