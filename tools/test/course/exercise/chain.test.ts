@@ -1,8 +1,9 @@
 // @module-tag slow
-/** One learner's way from part 1 to part 7, with a type check at each step. */
+/** One learner's way from part 1 to part 7, with a type check of each step. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { transformSync } from 'esbuild'
+import { execaSync } from 'execa'
 import { expect, test } from 'vitest'
 import { readText } from '../../../src/base/cli/files/read-text.ts'
 import { ROOT } from '../../../src/base/cli/root.ts'
@@ -25,7 +26,7 @@ import {
   updatesFor,
 } from '../../../src/course/exercise/plan.ts'
 import { patchBlock } from '../../../src/course/exercise/solution-patcher.ts'
-import { runTypeChecker } from '../../../src/sim/diagnose/type-errors.ts'
+import { tempFolder } from '../../support/temp-folder.ts'
 import { newFolderPath, SLOW } from './copy.ts'
 
 const PARTS = partsWithExercise(ROOT)
@@ -40,10 +41,23 @@ function* exercises() {
   }
 }
 
+/** In one run, since most of the work is in the tools and libraries that they all import. */
+function expectToTypeCheck(folders: readonly string[]): void {
+  const [first = '', ...others] = folders.map((folder) => join(folder, 'tsconfig.json'))
+  for (const other of others) expect(readText(other)).toBe(readText(first))
+  const paths: string[] = JSON.parse(readText(first)).include
+  const include = folders.flatMap((folder) => paths.map((path) => join(folder, path)))
+  const project = tempFolder({
+    'tsconfig.json': JSON.stringify({ extends: first, include }),
+  })
+  const typeRoots = join(ROOT, 'node_modules/@types')
+  const run = execaSync({ cwd: ROOT, preferLocal: true, reject: false })
+  const result = run`tsc -p ${project} --typeRoots ${typeRoots} --singleThreaded`
+  expect(result).toMatchObject({ stdout: '', exitCode: 0 })
+}
+
 test('untouched exercises type-check', SLOW, () => {
-  for (const { part, folder } of exercises()) {
-    expect(runTypeChecker(ROOT, folder), part).toEqual([])
-  }
+  expectToTypeCheck([...exercises()].map(({ folder }) => folder))
 })
 
 test(
@@ -51,6 +65,7 @@ test(
   SLOW,
   () => {
     let updateCount = 0
+    const folders: string[] = []
     for (const { part, folder, toWrite } of exercises()) {
       const updates = pendingUpdates(folder)
       for (const { file, name } of updates) {
@@ -77,8 +92,9 @@ test(
           file,
           some.map(({ name }) => name),
         )
-      expect(runTypeChecker(ROOT, folder), part).toEqual([])
+      folders.push(folder)
     }
+    expectToTypeCheck(folders)
     expect(updateCount).toBeGreaterThan(50)
   },
 )
