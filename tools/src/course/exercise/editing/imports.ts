@@ -21,10 +21,9 @@ export function withOwnImports(
   { isGone = () => false, isWanted = () => false }: ImportFilters = {},
 ): string {
   const existing = importsOf(text, file)
-  const { members } = blockOf(text, file)
   const declared = new Set([
     ...importedNames(text, file),
-    ...members.map(({ name }) => name),
+    ...blockOf(text, file).members.map(({ name }) => name),
   ])
   const addedImports = importsOf(studentText, file).flatMap((node) => {
     const { specifiers, source, importKind } = node
