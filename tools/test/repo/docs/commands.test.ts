@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { ROOT } from '../../../src/base/cli/root.ts'
 import { markdownFiles } from '../../../src/base/markdown/files.ts'
-import { firstMismatch, parseDocCommands } from './command-blocks.ts'
+import { type DocCommand, firstMismatch, parseDocCommands } from './command-blocks.ts'
 import { COMMAND_TIMEOUT_MS, ScratchRepo } from './scratch.ts'
 
 /** How much of a mismatched output to show. The end is the most useful part. */
@@ -21,35 +21,46 @@ afterAll(() => scratch.remove())
 for (const file of markdownFiles(ROOT)) {
   const steps = parseDocCommands(readFileSync(join(ROOT, file), 'utf8'))
   if (steps.length === 0) continue
-  test(`the commands in ${file} print the documented output`, {
-    timeout: steps.length * COMMAND_TIMEOUT_MS,
-  }, async () => {
-    try {
-      for (const step of steps) {
-        for (const { file, lines, isNew } of step.changes) {
-          if (isNew) scratch.write(file, lines)
-          else scratch.change(file, lines)
-        }
-        const { output, exitCode } = await scratch.run(step.command)
-        scratch.undo()
-        const location = `${file}:${step.line}: ${step.command}`
-        const outputTail = output.slice(-MAX_SHOWN_LENGTH)
-        expect(
-          firstMismatch(step.output, output),
-          `${location}\n${outputTail}`,
-        ).toBeNull()
-        expect(exitCode, `exit code of ${location}\n${outputTail}`).toBe(step.exitCode)
-        // Readers don't see the exit code in the marker.
-        if (step.changes.length > 0 && exitCode !== 0)
-          expect(step.output.join('\n'), `${location} must quote its failure`).toMatch(
-            /FAIL|fails:|1 failed|Error|Violation|violated/,
-          )
+  const name = `the commands in ${file} print the documented output`
+  const timeout = steps.length * COMMAND_TIMEOUT_MS
+  test(name, { timeout }, () => checkCommands(file, steps, false))
+  if (steps.some(({ command }) => command.startsWith('./dotest.sh')))
+    test(`${name}, and finish what it leaves out`, { timeout, tags: 'exhaustive' }, () =>
+      checkCommands(file, steps, true),
+    )
+}
+
+/** @param isThorough has dotest.sh explain a run even if the text quotes none of that. */
+async function checkCommands(
+  file: string,
+  steps: readonly DocCommand[],
+  isThorough: boolean,
+): Promise<void> {
+  try {
+    for (const step of steps) {
+      for (const { file, lines, isNew } of step.changes) {
+        if (isNew) scratch.write(file, lines)
+        else scratch.change(file, lines)
       }
-    } finally {
+      const { output, exitCode } = await scratch.run(
+        step.command,
+        isThorough ? [] : step.output,
+      )
       scratch.undo()
-      scratch.clean()
+      const location = `${file}:${step.line}: ${step.command}`
+      const outputTail = output.slice(-MAX_SHOWN_LENGTH)
+      expect(firstMismatch(step.output, output), `${location}\n${outputTail}`).toBeNull()
+      expect(exitCode, `exit code of ${location}\n${outputTail}`).toBe(step.exitCode)
+      // Readers don't see the exit code in the marker.
+      if (step.changes.length > 0 && exitCode !== 0)
+        expect(step.output.join('\n'), `${location} must quote its failure`).toMatch(
+          /FAIL|fails:|1 failed|Error|Violation|violated/,
+        )
     }
-  })
+  } finally {
+    scratch.undo()
+    scratch.clean()
+  }
 }
 
 test('a new exercise comes with a warning if an experiment is left over', {

@@ -31,6 +31,8 @@ export interface ProgramInvocation {
   readonly args: readonly string[]
   /** The banner that npm prints before the program starts. */
   readonly banner: string
+  /** Output in a chapter's notation. Work that only its final `…` matches is left out. */
+  readonly expected?: readonly string[]
 }
 
 export class ScratchRepo {
@@ -100,12 +102,14 @@ export class ScratchRepo {
   /**
    * Runs one command at a time. A program's first run goes through a shell, as a user's
    * would. Later runs use `warm.ts`, which saves a second or two each.
+   *
+   * @param expected as in `ProgramInvocation`.
    */
-  async run(command: string): Promise<CommandResult> {
+  async run(command: string, expected: readonly string[] = []): Promise<CommandResult> {
     const invocation = parseInvocation(command, this.scripts)
     if (invocation && this.startedPrograms.has(invocation.program)) {
       this.warmProcess ??= new WarmProcess(this.folder)
-      return this.warmProcess.run(invocation)
+      return this.warmProcess.run({ ...invocation, expected })
     }
     if (invocation) this.startedPrograms.add(invocation.program)
     const result = await execa('bash', ['-c', `exec 2>&1\n${command}`], {

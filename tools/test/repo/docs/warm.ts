@@ -7,14 +7,32 @@ import { join } from 'node:path'
 import { inspect } from 'node:util'
 import { getEachMessage, sendMessage } from 'execa'
 import { listFilesRecursively } from '../../../src/base/parts/files.ts'
+import { DotestSession } from '../../../src/course/dotest/session.ts'
 import { PartTests } from '../../../src/course/dotest/vitest/tests.ts'
+import { firstMismatch } from './command-blocks.ts'
+import { buildLibraries } from './libraries.ts'
 import type { CommandResult, ProgramInvocation } from './scratch.ts'
 
 const originalEnv = { ...process.env }
 const openParts = new Map<string, PartTests>()
 let runCount = 0
+/** Whether the caller ignores the rest of the current program's output. */
+let isRestIgnored = () => false
 
-const { open } = PartTests
+// These steps take longer than most tests, and only add to the output.
+for (const name of ['printDiagnosis', 'printBlame', 'writeTimelines'] as const) {
+  const step = DotestSession.prototype[name]
+  DotestSession.prototype[name] = async function (
+    this: DotestSession,
+    ...args: unknown[]
+  ) {
+    if (!isRestIgnored()) await Reflect.apply(step, this, args)
+  }
+}
+
+const { open, openWithConfig } = PartTests
+PartTests.openWithConfig = async (config, ...rest) =>
+  openWithConfig({ ...config, ...(await buildLibraries()) }, ...rest)
 PartTests.open = async (root, part) => {
   // The folder of a puzzle or an exercise may be replaced by another before the next run.
   if (!/^part\d+$/.test(part)) return open(root, part)
@@ -47,10 +65,13 @@ async function run({
   program,
   args,
   banner,
+  expected = [],
 }: ProgramInvocation): Promise<CommandResult> {
   const streams = [process.stdout, process.stderr]
   const originalWrites = streams.map(({ write }) => write)
   let output = banner
+  isRestIgnored = () =>
+    expected.at(-1) === '…' && firstMismatch(expected, output) === null
   for (const stream of streams) {
     stream.write = (text) => {
       output += text
