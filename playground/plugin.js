@@ -1,3 +1,7 @@
+/** The IDs of the modules that gallery-plugin.ts generates. */
+const GENERATED_ID =
+  /\0(changed-by|puzzle):|\?bug=|\/playground\/src\/(sim\/(gallery|puzzles)|own\/skeletons)\.ts$/
+
 /**
  * Node loads the configs that import this file directly, so it can't be TypeScript. The
  * real plugin is loaded lazily, because every test run reads a config and few need it.
@@ -11,15 +15,19 @@ export function mistakes(readSource) {
   return {
     name: 'gallery',
     enforce: 'pre',
-    async configureVitest(vitest) {
-      const plugin = await load()
-      plugin.configureVitest(vitest)
+    // These modules are generated from other files, so Vitest must not cache them.
+    configureVitest(vitest) {
+      vitest.experimental_defineCacheKeyGenerator(({ id }) =>
+        GENERATED_ID.test(id) ? false : null,
+      )
     },
-    async resolveId(...args) {
+    async resolveId(id, importer) {
+      if (!GENERATED_ID.test(id) && !GENERATED_ID.test(importer)) return null
       const plugin = await load()
-      return plugin.resolveId.apply(this, args)
+      return plugin.resolveId.call(this, id, importer)
     },
     async load(id) {
+      if (!GENERATED_ID.test(id)) return null
       const plugin = await load()
       return plugin.load(id)
     },
