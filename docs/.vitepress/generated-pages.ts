@@ -22,17 +22,13 @@ export class GeneratedPages {
   }
 
   plugin(): Plugin {
-    let isBuild = false
     return {
       name: 'generated-pages',
+      apply: 'build',
       enforce: 'pre',
-      configResolved: ({ command }) => {
-        isBuild = command === 'build'
-      },
       // Only the top-level pages wait, so the rest of the build runs in the meantime.
       transform: async (_code, id) => {
-        if (!isBuild || dirname(id) !== slashed(DOCS_DIR) || extname(id) !== '.md')
-          return
+        if (dirname(id) !== slashed(DOCS_DIR) || extname(id) !== '.md') return
         this.pageList ??= listPages()
         this.buildPromise ??= generate()
         await this.buildPromise
@@ -54,7 +50,9 @@ export class GeneratedPages {
 
 /** Uses a separate process, which gets a core of its own. */
 function generate(): Promise<void> {
-  const args = ['--import', 'tsx', 'scripts/site/generate.ts']
+  // The same V8 flags as `npm test`, which suit many short runs.
+  const flags = ['--no-turbo-inlining', '--single-threaded-gc']
+  const args = [...flags, '--import', 'tsx', 'scripts/site/generate.ts']
   return new Promise((resolve, reject) => {
     execFile(process.execPath, args, { cwd: ROOT }, (error, _stdout, stderr) => {
       if (!error) return resolve()

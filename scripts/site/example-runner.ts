@@ -17,6 +17,7 @@ import {
   preparePart,
   type TestFailure,
 } from '../../tools/src/course/dotest/vitest/tests.ts'
+import { buildLibraries } from '../../tools/test/repo/docs/libraries.ts'
 import type { ScratchRepo } from '../../tools/test/repo/docs/scratch.ts'
 import type { Example } from './examples.ts'
 
@@ -206,6 +207,7 @@ export class ExampleRunner {
     this.tests = await PartTests.openWithConfig(
       {
         ...config,
+        ...(await buildLibraries()),
         include: [...new Set([...this.examples.values()].flat())],
         experimental: { ...config.experimental, fsModuleCachePath },
         setupFiles: this.isGuarded ? [GUARD_SETUP_FILE] : [],
