@@ -76,7 +76,7 @@ export function previews(): Plugin {
 function inputsVersion(): string {
   const changedAt = (file: string) =>
     statSync(join(ROOT, file), { throwIfNoEntry: false })?.ctimeMs
-  const files = globSync(INPUTS, { cwd: ROOT }).sort()
+  const files = globSync(INPUTS, { cwd: ROOT, ignore: '**/node_modules' }).sort()
   return files.map((file) => `${file} ${changedAt(file)}`).join('\n')
 }
 

@@ -4,6 +4,7 @@ export default {
   paths: () =>
     sourcePages().map((page) => ({
       params: { file: page.slug },
-      content: renderSourcePage(page),
+      // The dev server renders a page when it's opened; see live-source-pages.ts.
+      content: process.argv.includes('build') ? renderSourcePage(page) : '',
     })),
 }

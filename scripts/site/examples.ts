@@ -42,9 +42,9 @@ export function inlineExample(
   markdown: string,
   line: number,
 ): Example | null {
-  if (SEEDS_OPTION.test(command) || UNDO_COMMAND.test(passageAt(markdown, line)))
-    return null
-  return toExample({ command, line, changes: [], output: [], exitCode: 0 })
+  const example = toExample({ command, line, changes: [], output: [], exitCode: 0 })
+  if (!example || SEEDS_OPTION.test(command)) return null
+  return UNDO_COMMAND.test(passageAt(markdown, line)) ? null : example
 }
 
 /** The paragraph that a line is in, or the whole list item. */
