@@ -35,24 +35,15 @@ const READY_SELECTORS: Readonly<Record<string, string>> = {
   puzzles: '.listing .line',
 }
 
-const keptPages = new WeakSet<Page>()
-
 /** Opens a blank page that lasts until the test ends, and collects its errors. */
 export async function newPage(options: BrowserContextOptions = DESKTOP) {
   const page = await sharedBrowser().newPage(options)
-  onTestFinished(async () => {
-    if (!keptPages.has(page)) await page.close()
-  })
+  onTestFinished(() => page.close())
   // A busy machine shouldn't fail the test.
   page.setDefaultTimeout(STEP_TIMEOUT_MS)
   const errors: string[] = []
   page.on('pageerror', (error) => errors.push(String(error)))
   return { page, errors }
-}
-
-/** Keeps a page open after the test that opened it, so that another can reuse it. */
-export function keepOpen(page: Page): void {
-  keptPages.add(page)
 }
 
 /** Opens the playground at a link, and collects the page's errors. */

@@ -15,6 +15,8 @@ export async function serveSite(
   await execa(VITEPRESS, ['build', 'docs', '--outDir', folder], {
     cwd: ROOT,
     env: {
+      // A larger young generation saves the bundler much garbage collection.
+      NODE_OPTIONS: '--max-semi-space-size=64',
       DOCS_BASE: BASE,
       GITHUB_SERVER_URL: 'https://example.org',
       GITHUB_REPOSITORY: 'class/raft',

@@ -15,37 +15,47 @@ import {
   PHONE,
 } from '../pages.ts'
 
+/** A page of each layout, and a chapter, a guide and a reference among the plain ones. */
+const SAMPLE_PAGES = [
+  'index',
+  'playground',
+  'puzzles',
+  'gallery',
+  'source/part1-src-server-ts',
+  'part1',
+  'exploring',
+  'http',
+]
+const OTHER_PAGES = [
+  ...chapters().filter((name) => !SAMPLE_PAGES.includes(name)),
+  ...['architecture', 'exercises', 'own-machine', 'extend', 'production'],
+  ...['algorithm', 'glossary', 'cli'],
+]
+
 // Color and layout problems are independent, so two combinations cover both.
 for (const [colorScheme, device] of [
   ['light', 'desk'],
   ['dark', 'phone'],
 ] as const)
-  pageTest(
-    `every page is accessible in ${colorScheme} mode on a ${device}`,
-    { timeout: BUILD_TIMEOUT_MS, ...exhaustiveUnless(device === 'phone') },
-    async () => {
-      const options = device === 'desk' ? DESKTOP : PHONE
-      const page = await openHome({ ...options, colorScheme })
-      const mainPages = ['index', 'exploring', 'architecture', 'playground', 'puzzles']
-      const reference = ['algorithm', 'glossary', 'http', 'cli', 'gallery']
-      const pages = [
-        ...mainPages,
-        'exercises',
-        ...chapters(),
-        'own-machine',
-        'extend',
-        'production',
-        ...reference,
-      ]
-      const allProblems: string[] = []
-      for (const name of [...pages, 'source/part1-src-server-ts']) {
-        await navigate(page, name)
-        const problems = await seriousAccessibilityProblems(page)
-        allProblems.push(...problems.map((problem) => `${name}: ${problem}`))
-      }
-      expect(allProblems).toEqual([])
-    },
-  )
+  for (const pages of [SAMPLE_PAGES, OTHER_PAGES]) {
+    const subject = pages === SAMPLE_PAGES ? 'each kind of page' : 'every other page'
+    const isSample = pages === SAMPLE_PAGES && device === 'phone'
+    pageTest(
+      `${subject} is accessible in ${colorScheme} mode on a ${device}`,
+      { timeout: BUILD_TIMEOUT_MS, ...exhaustiveUnless(isSample) },
+      async () => {
+        const options = device === 'desk' ? DESKTOP : PHONE
+        const page = await openHome({ ...options, colorScheme })
+        const allProblems: string[] = []
+        for (const name of pages) {
+          await navigate(page, name)
+          const problems = await seriousAccessibilityProblems(page)
+          allProblems.push(...problems.map((problem) => `${name}: ${problem}`))
+        }
+        expect(allProblems).toEqual([])
+      },
+    )
+  }
 
 pageTest('the search dialog is accessible', async () => {
   const page = await openHome()

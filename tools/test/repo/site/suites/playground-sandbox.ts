@@ -5,7 +5,7 @@ import { seriousAccessibilityProblems } from '../../../support/accessibility.ts'
 import { pageTest } from '../../../support/page-test.ts'
 import { quote } from '../../../support/quote.ts'
 import { editCode, MAJORITY_EXPR } from '../edit-code.ts'
-import { keepOpen, openPlayground, STEP_TIMEOUT_MS } from '../pages.ts'
+import { openPlayground, STEP_TIMEOUT_MS } from '../pages.ts'
 
 pageTest('a link’s code change does not run without consent', async () => {
   const { page, press } = await openPlayground('part=1&servers=4&seed=7')
@@ -60,43 +60,42 @@ pageTest('an infinite loop is stopped', async () => {
   await page.locator('figcaption').waitFor({ state: 'detached' })
 })
 
-/** A page left clean by a passing test, which the next test can reuse. */
-let reusablePage: Awaited<ReturnType<typeof openPlayground>> | null = null
-
-pageTest.each([
+/** Ways to reach the network. The sandbox must make each of them throw. */
+const ESCAPES = [
   "fetch('/away')",
   "new XMLHttpRequest().open('GET', '/away')",
-  "new WebSocket('ws://127.0.0.1:1/away')",
-  "importScripts('/away')",
-  "import('/away')",
+  "new WebSocket('ws://' + location.host + '/away')",
+  "importScripts('data:text/javascript,')",
   'eval(\'import("/away")\')',
   '(() => {}).constructor(\'return import("/away")\')()',
   '(async () => {}).constructor(\'return import("/away")\')()',
   'setTimeout(\'import("/away")\', 0)',
   "new Worker('/away')",
-  "self.constructor.prototype.fetch('/away')",
-])('the sandbox blocks %s', async (code) => {
-  const opened = reusablePage ?? (await openPlayground('part=1&servers=3&seed=1'))
-  reusablePage = null
-  const { page, press } = opened
+  "self.constructor.prototype.fetch.call(self, '/away')",
+]
+
+pageTest('the sandbox blocks every way to the network', async () => {
+  const { page, press } = await openPlayground('part=1&servers=3&seed=1')
   const requestedUrls: string[] = []
   page.context().on('request', (request) => requestedUrls.push(request.url()))
   page.on('websocket', (socket) => requestedUrls.push(socket.url()))
   await press('Edit …')
-  const probe = `(this as unknown as { tries: unknown }).tries = ${code} as unknown`
-  const methodHeader = quote('part1', 'private startElection(): void {')
-  await editCode(
-    page,
-    methodHeader,
-    `${methodHeader} ${probe.replaceAll('self.', '(self as any).')}\n`,
+  const attempts = ESCAPES.map(
+    (code) => `try { ${code}; allowed.push(${JSON.stringify(code)}) } catch {}`,
   )
+  const probe = [
+    // This one fails later, in a promise, so only the list of requests can tell.
+    "import('/away').catch(() => {})",
+    'const allowed = []',
+    ...attempts,
+    "throw new Error('allowed: [' + allowed + ']')",
+  ]
+  const methodHeader = quote('part1', 'private startElection(): void {')
+  await editCode(page, methodHeader, `${methodHeader}\n${probe.join('\n')}`)
   await press('Run')
-  // The call fails either with an exception or in a promise that nobody awaits.
-  await page.locator('figcaption', { hasText: 'With your change' }).waitFor()
-  await page.locator('.alarm:visible, .caption:visible').first().waitFor()
+  const alarm = page.locator('.alarm', { hasText: 'allowed: ' })
+  expect(await alarm.textContent()).toContain('allowed: []')
   await press('Exit')
   await page.locator('figcaption').waitFor({ state: 'detached' })
   expect(requestedUrls.filter((url) => url.includes('away'))).toEqual([])
-  keepOpen(page)
-  reusablePage = opened
 })
