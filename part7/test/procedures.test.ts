@@ -172,7 +172,7 @@ describe('a restore starts a new cluster', () => {
       await recover(d, restoreAsEarlierReleases)
     },
     // Such a log changes all members in one entry.
-    { except: ['Majorities Meet'] },
+    { except: ['Quorum Overlap'] },
   )
 })
 

@@ -199,7 +199,7 @@ test('an infinite loop is stopped, and the next run gets a new worker', async ()
   await playback.goTo(50)
   await playback.goTo(200)
   expect(playback.modifiedRun?.violation?.message).toMatch(
-    /^Comes to an End: the code is still running after 5 s, and was stopped$/,
+    /^Termination: the code is still running after 5 s, and was stopped$/,
   )
   await playback.goTo(0)
   await playback.goTo(1_000)

@@ -43,7 +43,7 @@ export const markLeadershipTransfer = membershipGoal(
 
 /** Consecutive configurations differ by at most one server, or by an address. */
 const majoritiesOverlap: Invariant = {
-  name: 'Majorities Meet',
+  name: 'Quorum Overlap',
   text: 'any quorum of a configuration overlaps any quorum of the next one',
   section: '6; thesis 4.1',
   ofLogs: true,
@@ -117,7 +117,7 @@ const ownTermFirst: Invariant = {
 
 /** If the log has no configuration, the last one committed before its start applies. */
 const latestConfigApplies: Invariant = {
-  name: 'The Latest Is in Force',
+  name: 'Latest Configuration',
   text: 'a server uses the latest configuration in its log',
   section: '6; thesis 4.1',
   ofLogs: true,
@@ -223,7 +223,7 @@ const termsBeginWithCandidates: Invariant = {
 
 /** Limits what a server may do after its removal or during a leadership transfer. */
 const leavingServersStepAside: Invariant = {
-  name: 'Who Leaves Lets Go',
+  name: 'Clean Step-Down',
   text:
     'a server that knows its removal has committed neither leads nor campaigns, and ' +
     'a leader accepts no commands during a leadership transfer',

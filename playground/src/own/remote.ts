@@ -241,7 +241,7 @@ export class RemoteRun implements Run {
   private async call(request: WorkerRequest): Promise<boolean> {
     if (this.violation) return false
     const result = await this.worker.call(request)
-    if (result.kind === 'stopped') this.fail('Comes to an End', TIMEOUT_MESSAGE)
+    if (result.kind === 'stopped') this.fail('Termination', TIMEOUT_MESSAGE)
     else if (result.kind === 'failed') {
       this.fail('No Exceptions', `a server threw ${result.text}`)
     } else if (result.kind === 'state') {

@@ -1,7 +1,4 @@
-/**
- * What each invariant requires. The names are stored in logs and saved cases, so they
- * never change, and a report adds the definition. docs/invariants.md has the same list.
- */
+/** What each invariant requires. docs/invariants.md has the same list. */
 export const DEFINITIONS = {
   'Election Safety': 'at most one leader is elected per term',
   'Leader Append-Only': 'a leader never overwrites or deletes its own entries',
@@ -17,17 +14,19 @@ export const DEFINITIONS = {
   'Stale Reads': 'a stale read returns a state that once existed, and never goes back',
   Versions: 'each write gets a unique version, higher than those seen before it began',
   'Equal States': 'state machines are identical after applying the same entries',
-  'Not Done Is Never': 'an operation reported as not done is never applied',
-  'Carried Out Once': 'an operation executes at most once, however often it is retried',
+  'Definite Failure': 'an operation reported as not done is never applied',
+  'At-Most-Once Execution':
+    'an operation executes at most once, however often it is retried',
   'Lease Safety': 'no new leader is elected while the old leader’s lease is valid',
-  'Snapshots Go On': 'a snapshot covers only committed entries, and every compacted one',
-  'Majorities Meet': 'any quorum of a configuration overlaps any quorum of the next one',
+  'Snapshot Coverage':
+    'a snapshot covers only committed entries, and every compacted one',
+  'Quorum Overlap': 'any quorum of a configuration overlaps any quorum of the next one',
   'One Change at a Time': 'a leader’s log has at most one uncommitted configuration',
   'Own Term First': 'a leader commits an entry of its term before a membership change',
-  'The Latest Is in Force': 'a server uses the latest configuration in its log',
+  'Latest Configuration': 'a server uses the latest configuration in its log',
   'Only Members Count': 'elections and commits need a quorum of the current members',
   'Terms Begin with Candidates': 'only an election starts a term, never a pre-vote',
-  'Who Leaves Lets Go':
+  'Clean Step-Down':
     'a server that knows its removal has committed neither leads nor campaigns, and ' +
     'a leader accepts no commands during a leadership transfer',
   'Leader Stability':
@@ -38,9 +37,26 @@ export const DEFINITIONS = {
     'a lagging follower catches up about as fast as its link and disk allow',
   'Bounded Bytes': 'a leader sends a lagging follower little more than it is missing',
   'Bounded Work': 'servers never set off a storm of messages or timers',
-  'Comes to an End': 'every event handler terminates',
+  Termination: 'every event handler terminates',
   'No Exceptions': 'no server throws an unexpected exception',
 } as const
+
+/** The names that earlier releases stored in logs, search results and folders. */
+const RENAMED_INVARIANTS: Record<string, keyof typeof DEFINITIONS> = {
+  'Carried Out Once': 'At-Most-Once Execution',
+  'Not Done Is Never': 'Definite Failure',
+  'Snapshots Go On': 'Snapshot Coverage',
+  'Majorities Meet': 'Quorum Overlap',
+  'The Latest Is in Force': 'Latest Configuration',
+  'Who Leaves Lets Go': 'Clean Step-Down',
+  'Comes to an End': 'Termination',
+}
+const OLD_NAME = new RegExp(Object.keys(RENAMED_INVARIANTS).join('|'), 'g')
+
+/** Gives the invariants in stored code or JSON today's names. */
+export function renameInvariants(text: string): string {
+  return text.replace(OLD_NAME, (name) => RENAMED_INVARIANTS[name] ?? name)
+}
 
 /** A sentence that defines an invariant; null if it isn't one of ours. */
 export function defineInvariant(name: string, subject = name): string | null {
@@ -58,7 +74,7 @@ export function nameInSentence(name: string): string {
 }
 
 /** The name under which a run fails if it never finishes. */
-export const TERMINATION_INVARIANT = 'Comes to an End'
+export const TERMINATION_INVARIANT = 'Termination'
 
 /** The reader knows these as a stall, a hang or a crash, so a page says that. */
 const PLAIN_FAILURES: ReadonlyMap<string, string> = new Map([

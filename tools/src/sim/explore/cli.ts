@@ -18,6 +18,7 @@ import { unbroken } from '../../base/cli/terminal/wrap.ts'
 import { compilePart } from '../../base/parts/compile.ts'
 import { isExerciseOrPuzzle, listParts, resolvePart } from '../../base/parts/find.ts'
 import { compileWithBug, findGalleryBug } from '../../base/parts/gallery-bugs.ts'
+import { renameInvariants } from '../../base/testlog/invariants.ts'
 import { pluralize } from '../../base/testlog/plural.ts'
 import { findEscapes } from '../diagnose/escapes.ts'
 import { guardedSources } from '../diagnose/guarded-sources.ts'
@@ -192,7 +193,7 @@ async function reportMerged(
   const options = fromShardedSearch(asked, localOptions)
   const merged = {
     tally: mergeTallies(
-      found.map(({ tally }) => tally),
+      found.map(({ tally }) => JSON.parse(renameInvariants(JSON.stringify(tally)))),
       options.keepGoing,
     ),
     times: mergeTimes(found.map(({ times }) => times)),

@@ -83,6 +83,7 @@ test('own files and tests follow our renames and moves', () => {
 import { VirtualClock } from 'tools/lab'
 import { MemoryStorage } from '../src/storage.ts'
 import { oneServerOf } from './rules-setup.ts'
+export const options = { except: ['Majorities Meet'] }
 test('mine', () => void [oneServerOf(3, new MemoryStorage()), VirtualClock])\n`
   const { files, raft, typeErrors } = upgrade(
     'part3',
@@ -100,6 +101,7 @@ test('mine', () => void [oneServerOf(3, new MemoryStorage()), VirtualClock])\n`
   expect(files.get('test/mine.test.ts')).toContain(
     "{ startServer as oneServerOf } from './support/rules-setup.ts'",
   )
+  expect(files.get('test/mine.test.ts')).toContain("except: ['Quorum Overlap']")
   expect(files.get('test/storage.test.ts')?.match(/\btest\(.*/g)).toEqual([
     "test('added to ours', () => expect(1).toBe(1))",
   ])

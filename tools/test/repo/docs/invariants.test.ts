@@ -26,7 +26,7 @@ test('the last part’s own invariants have the same definitions', {
 }, async () => {
   const { part }: { part: Part } = await import(join(ROOT, 'part7/test/lab.ts'))
   const invariants = part.rules?.filter(({ text }) => !text.includes('coverage')) ?? []
-  expect(invariants.map(({ name }) => name)).toContain('Who Leaves Lets Go')
+  expect(invariants.map(({ name }) => name)).toContain('Clean Step-Down')
   for (const { name, text } of invariants)
     expect(DEFINITIONS).toHaveProperty([name], text)
 })

@@ -11,6 +11,7 @@ import { mergeShards, saveShard } from '../../../src/base/cli/shard.ts'
 import { readCase, saveCase } from '../../../src/sim/explore/case.ts'
 import { runHere } from '../../support/run-here.ts'
 import { sharedTempFolder } from '../../support/temp-folder.ts'
+import { everyRow, leader, logOf, pageOf } from '../../visualizer/logs.ts'
 
 const SAMPLES_DIR = join(import.meta.dirname, 'files')
 const samplePath = (name: string) => join(SAMPLES_DIR, name)
@@ -26,6 +27,47 @@ test('a saved case loads with or without a format version', async () => {
   await saveCase(file, savedCase)
   expect(readFileSync(file, 'utf8')).toMatch(/^{\n {2}"format": 1,\n/)
   expect(await readCase(file)).toEqual(savedCase)
+})
+
+test.each([
+  ['Carried Out Once', 'At-Most-Once Execution'],
+  ['Not Done Is Never', 'Definite Failure'],
+  ['Snapshots Go On', 'Snapshot Coverage'],
+  ['Majorities Meet', 'Quorum Overlap'],
+  ['The Latest Is in Force', 'Latest Configuration'],
+  ['Who Leaves Lets Go', 'Clean Step-Down'],
+  ['Comes to an End', 'Termination'],
+])('a log that reports %s reads like one that reports %s', async (oldName, newName) => {
+  const read = async (invariant: string) => {
+    const message = `${invariant}: broken`
+    const lines = [
+      { event: 'test-start', checked: [invariant] },
+      leader(0, 1),
+      { event: 'note', msg: oldName },
+      { event: 'note', expects: [invariant], msg: 'on purpose' },
+      { event: 'check', invariant, msg: message },
+      {
+        event: 'test-end',
+        status: 'fail',
+        error: { message },
+        msg: `fails: ${message}`,
+      },
+    ]
+    const { timeline, raw } = await pageOf(
+      logOf(...lines.map((line) => ({ ...line, test: oldName }))),
+    )
+    const rows = await Promise.all(everyRow(timeline).map((row) => raw.line(row)))
+    return {
+      rows: rows.map((row) => JSON.parse(row)),
+      analysis: timeline.header.analysis,
+    }
+  }
+  const { rows, analysis } = await read(oldName)
+  expect({ rows, analysis }).toEqual(await read(newName))
+  expect(analysis.violations).toMatchObject([{ invariant: newName }])
+  // The reader's own words stay.
+  expect(rows[2]).toMatchObject({ test: oldName, msg: oldName })
+  expect(rows[4]).toMatchObject({ test: oldName, invariant: newName })
 })
 
 test('shards merge with or without a format version', async () => {

@@ -192,7 +192,7 @@ test('merging shards reports the lowest failing seed', async () => {
     faults: null,
   }
   const shardResult = (seed: number) => {
-    const violation = { invariant: 'Election Safety', message: 'two lead', atMs: 1 }
+    const violation = { invariant: 'Comes to an End', message: 'a loop', atMs: 1 }
     const tally = { seeds: 20, simulatedMs: 1000, events: 10, reached: {} }
     const times = { beganAt: 1000 * seed, seconds: 1, coreSeconds: 1 }
     return { tally: { ...tally, found: [{ seed, violation }] }, times }
@@ -218,7 +218,8 @@ test('merging shards reports the lowest failing seed', async () => {
     seeds: 40,
     // From the start of the first shard to the end of the second.
     seconds: 25,
-    violations: [{ seed: 9, replay }],
+    // An earlier release wrote these shards.
+    violations: [{ seed: 9, replay, invariant: 'Termination' }],
   })
 })
 

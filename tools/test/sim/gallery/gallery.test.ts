@@ -78,7 +78,7 @@ test('a diff that no longer applies is rejected by name', { tags: 'slow' }, () =
 // The stored counterexamples in playground/test/gallery.test.ts cover other invariants.
 test.each([
   ['clock-in-state-machine', 'Equal States'],
-  ['deposed-is-not-done', 'Not Done Is Never'],
+  ['deposed-is-not-done', 'Definite Failure'],
   ['waiting-forgotten', 'Every Request Is Answered'],
 ])('%s violates %s', { tags: 'slow' }, async (name, invariant) => {
   const { violation } = await findFailingSeed(name, 500)

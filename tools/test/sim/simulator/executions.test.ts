@@ -1,5 +1,5 @@
 /**
- * Carried Out Once and the "skipped" mark, against what generated operations really did.
+ * At-Most-Once Execution and the "skipped" mark, against what generated operations really did.
  * The operations are a reader's: the simulator has never heard of them.
  */
 import { afterEach, expect, test, vi } from 'vitest'
@@ -225,7 +225,7 @@ function check(number: 5 | 7, wiring: Wiring, seeds: number): void {
     const { sent, applies, violation } = run(PARTS[number].part as Part, seed)
     const repeat = firstRepeat(sent, truth)
     expect(violation, `seed ${seed}`).toBe(
-      repeat ? `Carried Out Once: server 0 executed ${repeat}` : undefined,
+      repeat ? `At-Most-Once Execution: server 0 executed ${repeat}` : undefined,
     )
     if (violation) seen.violations += 1
     for (const { index, skippedRetryOf } of applies) {
@@ -287,7 +287,7 @@ test('the invariant counts as checked only once an operation has a session', () 
   const isCheckedAfter = (fields: object) => {
     simulation.submit(0, JSON.stringify({ op: 'delete', key: 'a', ...fields }))
     simulation.advance(10)
-    return checked.includes('Carried Out Once')
+    return checked.includes('At-Most-Once Execution')
   }
   expect([{}, { session: [2, 1, 0] }].map(isCheckedAfter)).toEqual([false, true])
 })

@@ -196,7 +196,7 @@ test('the simulator names the invariants that it has something to check for', as
 
 test.each<[string, { lease?: boolean; view?: object }]>([
   ['Lease Safety', { lease: true }],
-  ['Snapshots Go On', { view: { snapshots: { lastIndex: 1 }, commitIndex: 1 } }],
+  ['Snapshot Coverage', { view: { snapshots: { lastIndex: 1 }, commitIndex: 1 } }],
   ['My Rule', { view: { members: [0, 1] } }],
 ])('%s is named only in a run that has a use for it', (name, feature) => {
   const namesWith = ({ lease, view }: typeof feature) => {

@@ -158,8 +158,8 @@ test('the latest snapshot is the one that covers the most', async () => {
 
 test.each([
   ['Election Safety', 'Election Safety was violated'],
-  ['Snapshots Go On', 'The invariant “Snapshots Go On” was violated'],
-  ['Comes to an End', 'The code kept running, and had to be stopped'],
+  ['Snapshot Coverage', 'The invariant “Snapshot Coverage” was violated'],
+  ['Termination', 'The code kept running, and had to be stopped'],
   ['No Exceptions', 'The code threw an exception'],
   ['Availability', 'The cluster stopped making progress'],
 ])('a failure under the name %s is described in a sentence', async (invariant, text) => {

@@ -12,6 +12,7 @@ import {
 } from '../../../base/parts/imports.ts'
 import { wordsIn } from '../../../base/parts/renamed-identifiers.ts'
 import { findSyntaxError } from '../../../base/source/definitions.ts'
+import { renameInvariants } from '../../../base/testlog/invariants.ts'
 import { leavesOf } from '../editing/parse.ts'
 import { GIVEN_CODE, parseRecord, withFingerprintsOf } from '../given-code.ts'
 import type { Original } from './archive.ts'
@@ -128,7 +129,7 @@ function versionsByPath(
     // An untouched file is replaced whole.
     const update = (code: string, from: string): string => {
       if (!isScript(to) || text === oldGiven) return code
-      const translated = translate(code, to, renames, isFixed)
+      const translated = translate(renameInvariants(code), to, renames, isFixed)
       return withNewPaths(translated, { from, to }, oldPaths, today)
     }
     const texts = {

@@ -41,8 +41,8 @@ const equalStates: Invariant = {
 }
 
 const notDoneNeverApplied: Invariant = {
-  name: 'Not Done Is Never',
-  text: DEFINITIONS['Not Done Is Never'],
+  name: 'Definite Failure',
+  text: DEFINITIONS['Definite Failure'],
   section: '8',
   ofLogs: true,
   watch() {

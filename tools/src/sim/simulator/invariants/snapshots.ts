@@ -2,8 +2,8 @@ import { DEFINITIONS } from '../../../base/testlog/invariants.ts'
 import type { Invariant } from './invariant.ts'
 
 export const snapshotSafety: Invariant = {
-  name: 'Snapshots Go On',
-  text: DEFINITIONS['Snapshots Go On'],
+  name: 'Snapshot Coverage',
+  text: DEFINITIONS['Snapshot Coverage'],
   section: '7',
   ofLogs: true,
   needs: 'takeSnapshot',

@@ -49,7 +49,7 @@ test.each<[string, object[], string[]]>([
   ],
   [
     'an infinite loop',
-    [{ ...fail('a loop'), error: { message: 'a loop', invariant: 'Comes to an End' } }],
+    [{ ...fail('a loop'), error: { message: 'a loop', invariant: 'Termination' } }],
     [`muted Checked until the test failed: ${BOTH_INVARIANTS}`],
   ],
   [
