@@ -16,6 +16,8 @@ const part = /[/\\.]/.test(name) ? findProgram(name) : name
 const main = join(__dirname, '..', part, 'src/operation/main.ts')
 if (name === '--help' || name === '-h') {
   console.log(USAGE)
+} else if (name === '--version') {
+  console.log(require('../package.json').version)
 } else if (existsSync(main)) {
   const learner = part.includes('/') ? ['--learner', part] : []
   launch('tools/bin/start.js', [...learner, main, ...args])

@@ -20,6 +20,6 @@ body:
     id: where
     attributes:
       label: What is your environment?
-      description: Your OS and the output of `node --version`, plus the browser if a page is involved.
+      description: Your OS and the output of `./dotest.sh --version` and `node --version`, plus the browser if a page is involved.
     validations:
       required: true

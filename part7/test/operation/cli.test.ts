@@ -173,6 +173,7 @@ test('invalid usage exits with 2 and a one-line explanation', async () => {
   const cases = [
     [['put'], "missing required argument 'key'"],
     [['put', 'x', 'v', '--if-version', '1', '--if-absent'], 'not both'],
+    [['put', 'x', 'v', '--version', '3'], "unknown option '--version'"],
     [['get', 'x', '--timeout', '0'], 'a number of seconds'],
     [['get', 'x', '--server', 'here'], 'It must be HOST:PORT'],
     [['get', 'x', '--server', '127.0.0.1:99999'], 'It must be HOST:PORT'],

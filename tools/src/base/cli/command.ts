@@ -1,5 +1,6 @@
 import { basename } from 'node:path'
 import { Command, InvalidArgumentError, type ParseOptionsResult } from 'commander'
+import manifest from '../../../../package.json' with { type: 'json' }
 import type { InputLimits } from './files/input-limits.ts'
 import { describeLostOptions, isNpmScript } from './npm-options.ts'
 import { describeIntegerRange, parseInteger } from './numbers.ts'
@@ -36,7 +37,8 @@ class Program extends Command {
  * Creates a Commander program that throws instead of exiting. Parse it inside `runMain`.
  */
 export function createProgram(name: string): Command {
-  return new Program(name).exitOverride().configureOutput({
+  const program = new Program(name).version(manifest.version, '--version')
+  return program.exitOverride().configureOutput({
     outputError: (text) => {
       const advice = unbroken(`(see ${name} --help)`)
       printError(`${text.trim().replaceAll('\n', ' ')} ${advice}`)

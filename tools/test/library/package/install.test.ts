@@ -14,6 +14,7 @@ import {
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { beforeAll, expect, test } from 'vitest'
+import manifest from '../../../../package.json' with { type: 'json' }
 import { ROOT } from '../../../src/base/cli/root.ts'
 import { exhaustiveUnless } from '../../support/sizes.ts'
 import { sharedTempFolder } from '../../support/temp-folder.ts'
@@ -94,6 +95,8 @@ for (const source of ['a tarball', 'a git URL'])
     const help = run(home, binPath('raft-linearizable'), '--help')
     expect(help).toContain('Usage: raft-linearizable')
     expect(help).not.toContain('npm run')
+    for (const name of Object.keys(manifest.bin))
+      expect(run(home, binPath(name), '--version').trim()).toBe(manifest.version)
 
     expect(await putAndGet([binPath('raft-tutorial')], 'blue', { cwd: home })).toBe(
       'blue',
