@@ -67,8 +67,8 @@ test('stale mentions are reported', () => {
   ).toEqual([])
 })
 
-test('the debugging guide lists every method of the harness, with its first part', () => {
-  const rows = read('docs/debugging.md').split('\n')
+test('the harness guide lists every method of the harness, with its first part', () => {
+  const rows = read('docs/harness.md').split('\n')
   const listedPart = (method: string) => {
     const row = rows.find((row) =>
       new RegExp(`^\\|.*\`(await )?${method}[(\`].*\\| \\d \\|`).test(row),
