@@ -1,4 +1,4 @@
-/** The table in docs/start-up.md, row by row, for server 2. */
+/** The start-up decision, row by row, for server 2. */
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { decide, type Facts, type Peer } from '../../src/operation/node/start-up.ts'

@@ -1,13 +1,20 @@
 /**
  * What a starting server does, given its directory, its flags and its peers' responses.
- * Each `row` is one of the table in docs/start-up.md.
+ * bootstrap.ts repeats the decision until the server is a member and has a leader.
+ * docs/start-up.md lists the cases of lost data that go undetected.
  */
 import { hasStarted } from '../../rpc/cluster-identity.ts'
 import type { Rejection } from '../cluster/identity.ts'
 import { type MachineId, settingName } from '../embedding.ts'
 import type { PeerStatus } from '../http/admin.ts'
 
-/** `why` is for the operator. */
+/**
+ * `row` numbers the case in `decide`. `why` is for the operator, and must never advise
+ * deleting a directory, which could hold the only copy of the data.
+ *
+ * A waiting server starts no election, and votes only if it has a cluster ID or is
+ * joining. If `isClosed`, it accepts no requests from peers at all.
+ */
 export type Decision = { readonly row: number; readonly why?: string } & (
   | { readonly state: 'found'; readonly mayLead: boolean }
   | { readonly state: 'join'; readonly contact: Witness; readonly requestsJoin: boolean }
@@ -25,12 +32,13 @@ export interface Facts {
   readonly cluster: string | null
   /** Whether it has seen the entry commit that makes it a member with data. */
   readonly isStarted: boolean
+  /** Recorded on disk when its cluster finds its data missing or out of date. */
   readonly rejection: Rejection | null
   /** According to its log. */
   readonly memberIds?: readonly number[]
-  /** `--cluster` counts only if it lists this server. */
+  /** `--cluster`, or its default, counts only if it lists this server. `--join` wins. */
   readonly flag: '--join' | '--cluster' | null
-  /** Whether this process has decided to join before. */
+  /** Whether this process has decided to join before. A restart resets it. */
   readonly isJoining: boolean
   /** Whether a leader is in contact with this server. */
   readonly hasLeader: boolean
@@ -67,12 +75,16 @@ export function decide(facts: Facts): Decision {
   const contact = contactAmong(witnesses, facts)
   const isLed = facts.hasLeader || witnesses.some(knowsLeader)
 
+  // A server that has forgotten its votes and entries must not act under its old ID.
+  // Its own directory may show that (1), or a peer may, after a lost disk (2).
   if (isEmpty && isStarted) return { row: 1, state: 'stop', why: missingLog(facts) }
   const objector = witnesses.find((peer) => hasStarted(id, peer))
   if (isEmpty && objector) {
     const rejection = { cluster: objector.cluster, by: nameOf(objector) }
     return { row: 2, state: 'stop', why: lostData(facts, rejection), rejection }
   }
+  // A rejected log is an old copy (3). A rejected empty directory may still join another
+  // cluster, such as a restored one, so it asks its peers (4) before it gives up (5).
   if (rejection && !isEmpty)
     return { row: 3, state: 'stop', why: lostData(facts, rejection) }
   if (rejection && !facts.peers) return { row: 4, state: 'wait', isClosed: true }
@@ -85,11 +97,15 @@ export function decide(facts: Facts): Decision {
   const finalFailure = failures.find(({ isFinal, isOtherMachine }) =>
     flag === '--join' ? isFinal : isOtherMachine && !cluster && !contact,
   )
+  // Waiting won't fix a permanent error, such as a 401 or another state machine.
   if (!isStarted && !isLed && finalFailure)
     return { row: 7, state: 'stop', why: cannotJoin(facts, finalFailure.reason) }
 
+  // A leader has every committed entry, including the one that added us. If it hasn't
+  // heard of us, it may run from an old copy, and joining it would cost us our log.
   const copy = witnesses.find((peer) => leads(peer) && !hasHeardOf(id, peer))
   if (isStarted && copy) return { row: 8, state: 'resume', why: oldCopy(facts, copy) }
+  // `--join` can add a server or move it (9), but `--cluster` can only add one (10).
   if (contact && knowsLeader(contact) && !contact.listsOurAddress) {
     if (flag === '--join') return { row: 9, state: 'join', contact, requestsJoin: true }
     const isNew = !isStarted && !hasStarted(id, contact)
@@ -99,9 +115,14 @@ export function decide(facts: Facts): Decision {
   }
   if (!isEmpty || (cluster && facts.hasLeader)) return { row: 11, state: 'resume' }
 
+  // The log may have been deleted, and there is no leader to tell us.
   if (cluster && !isLed && !isJoining && facts.peers)
     return { row: 12, state: 'wait', why: emptyLog(facts) }
+  // Without asking to be added, accept requests only from the contact's cluster.
   if (contact) return { row: 13, state: 'join', contact, requestsJoin: false }
+  // The remaining rows avoid founding a second cluster beside an existing one. A peer
+  // with a cluster ID but an unexpected server ID means that `--cluster` is wrong (15),
+  // and a silent peer may have data (16).
   if (flag !== '--cluster' || cluster || isJoining)
     return {
       row: 14,
@@ -157,7 +178,10 @@ function witnessesIn({ cluster, flag, peers }: Facts): Witness[] {
   })
 }
 
-/** One that hasn't heard of us, while another has, may be an old copy or follow one. */
+/**
+ * The peer to join through. One that hasn't heard of us, while another has, may be an
+ * old copy or follow one.
+ */
 function contactAmong(witnesses: readonly Witness[], facts: Facts): Witness | undefined {
   const rank = (peer: Peer) => Number(leads(peer)) + Number(knowsLeader(peer))
   const ranked = witnesses
