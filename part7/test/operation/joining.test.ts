@@ -185,13 +185,13 @@ test('without onRejected, a rejected server stops, and its next start throws', {
   const { folder: directory, one, two } = await twoMembers()
   const membership = { members: [one, two], join: [] }
   writeConfigurations(directory, one, 'ours', [[one, two]])
-  const witness = await start(directory, one, membership)
+  const objector = await start(directory, one, membership)
   const rejected = await start(directory, two, membership)
   await vi.waitFor(
     () => expect(fetchMembership(two)).rejects.toThrow('ECONNREFUSED'),
     20_000,
   )
-  await Promise.all([witness.stop(), rejected.stop()])
+  await Promise.all([objector.stop(), rejected.stop()])
   for (const flags of [membership, { members: [], join: [one.http] }]) {
     const starting = start(directory, two, flags)
     await expect(starting).rejects.toThrow(StartError)

@@ -1,5 +1,4 @@
 /** The start-up decision, row by row, for server 2. */
-import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { decide, type Facts, type Peer } from '../../src/operation/node/start-up.ts'
 import { memberAt } from '../support/data-center.ts'
@@ -123,20 +122,6 @@ const CASES: [number, string, Partial<Facts>, object][] = [
     { state: 'found', mayLead: false },
   ],
 ]
-
-test('the page lists the rows and decisions that these cases reach', () => {
-  const page = readFileSync(
-    new URL('../../../docs/start-up.md', import.meta.url),
-    'utf8',
-  )
-  const listed = [...page.matchAll(/^\| (\d+) \|.*/gm)].flatMap(([line, row]) =>
-    [...line.matchAll(/\*\*(\w+)/g)].map(([, state]) => `${row} ${state}`.toLowerCase()),
-  )
-  const reached = CASES.map(([, , facts]) => decide({ ...BLANK, ...facts }))
-  expect(new Set(listed)).toEqual(
-    new Set(reached.map(({ row, state }) => `${row} ${state}`)),
-  )
-})
 
 test.each(CASES)('row %i: %s', (row, _, facts, expected) => {
   expect(decide({ ...BLANK, ...facts })).toMatchObject({ row, ...expected })

@@ -17,7 +17,11 @@ import type { PeerStatus } from '../http/admin.ts'
  */
 export type Decision = { readonly row: number; readonly why?: string } & (
   | { readonly state: 'found'; readonly mayLead: boolean }
-  | { readonly state: 'join'; readonly contact: Witness; readonly requestsJoin: boolean }
+  | {
+      readonly state: 'join'
+      readonly contact: ClusterPeer
+      readonly requestsJoin: boolean
+    }
   | { readonly state: 'resume' }
   | { readonly state: 'wait'; readonly isClosed?: boolean; readonly needsQuorum?: true }
   | { readonly state: 'stop'; readonly why: string; readonly rejection?: Rejection }
@@ -65,20 +69,20 @@ export interface Failure {
   readonly isOtherMachine?: boolean
 }
 
-type Witness = Peer & { readonly cluster: string }
+type ClusterPeer = Peer & { readonly cluster: string }
 
 /** The first row that applies decides. */
 export function decide(facts: Facts): Decision {
   const { id, isEmpty, cluster, isStarted, rejection, flag, isJoining, failures } = facts
   const peers = facts.peers ?? []
-  const witnesses = witnessesIn(facts)
-  const contact = contactAmong(witnesses, facts)
-  const isLed = facts.hasLeader || witnesses.some(knowsLeader)
+  const clusterPeers = clusterPeersIn(facts)
+  const contact = contactAmong(clusterPeers, facts)
+  const isLed = facts.hasLeader || clusterPeers.some(knowsLeader)
 
   // A server that has forgotten its votes and entries must not act under its old ID.
   // Its own directory may show that (1), or a peer may, after a lost disk (2).
   if (isEmpty && isStarted) return { row: 1, state: 'stop', why: missingLog(facts) }
-  const objector = witnesses.find((peer) => hasStarted(id, peer))
+  const objector = clusterPeers.find((peer) => hasStarted(id, peer))
   if (isEmpty && objector) {
     const rejection = { cluster: objector.cluster, by: nameOf(objector) }
     return { row: 2, state: 'stop', why: lostData(facts, rejection), rejection }
@@ -93,7 +97,7 @@ export function decide(facts: Facts): Decision {
 
   const rival = peers.find((peer) => peer.cluster && knowsLeader(peer))
   if (flag === '--join' && cluster && !isLed && rival)
-    return besideRival(facts, rival, witnesses)
+    return besideRival(facts, rival, clusterPeers)
   const finalFailure = failures.find(({ isFinal, isOtherMachine }) =>
     flag === '--join' ? isFinal : isOtherMachine && !cluster && !contact,
   )
@@ -103,7 +107,7 @@ export function decide(facts: Facts): Decision {
 
   // A leader has every committed entry, including the one that added us. If it hasn't
   // heard of us, it may run from an old copy, and joining it would cost us our log.
-  const copy = witnesses.find((peer) => leads(peer) && !hasHeardOf(id, peer))
+  const copy = clusterPeers.find((peer) => leads(peer) && !hasHeardOf(id, peer))
   if (isStarted && copy) return { row: 8, state: 'resume', why: oldCopy(facts, copy) }
   // `--join` can add a server or move it (9), but `--cluster` can only add one (10).
   if (contact && knowsLeader(contact) && !contact.listsOurAddress) {
@@ -141,14 +145,14 @@ export function decide(facts: Facts): Decision {
 function besideRival(
   facts: Facts,
   rival: Peer,
-  witnesses: readonly Witness[],
+  clusterPeers: readonly ClusterPeer[],
 ): Decision {
   const { directory, cluster, machine, memberIds = [] } = facts
   const problem =
     `${directory} belongs to cluster ${cluster}, but ${nameOf(rival)} to cluster ` +
     rival.cluster
   const help = guide('Two clusters')
-  const upIds = [facts, ...witnesses].map(({ id }) => id)
+  const upIds = [facts, ...clusterPeers].map(({ id }) => id)
   // With no other members, it's more likely this server that founded one by mistake.
   if (memberIds.some((id) => id !== facts.id)) {
     if (2 * memberIds.filter((id) => upIds.includes(id)).length > memberIds.length)
@@ -167,8 +171,8 @@ function besideRival(
 }
 
 /** The peers that can speak for this server's cluster. */
-function witnessesIn({ cluster, flag, peers }: Facts): Witness[] {
-  return (peers ?? []).filter((peer): peer is Witness => {
+function clusterPeersIn({ cluster, flag, peers }: Facts): ClusterPeer[] {
+  return (peers ?? []).filter((peer): peer is ClusterPeer => {
     if (!peer.cluster) return false
     if (cluster) return peer.cluster === cluster
     // One without a leader may be a survivor of a cluster that a restore has replaced.
@@ -182,9 +186,12 @@ function witnessesIn({ cluster, flag, peers }: Facts): Witness[] {
  * The peer to join through. One that hasn't heard of us, while another has, may be an
  * old copy or follow one.
  */
-function contactAmong(witnesses: readonly Witness[], facts: Facts): Witness | undefined {
+function contactAmong(
+  clusterPeers: readonly ClusterPeer[],
+  facts: Facts,
+): ClusterPeer | undefined {
   const rank = (peer: Peer) => Number(leads(peer)) + Number(knowsLeader(peer))
-  const ranked = witnesses
+  const ranked = clusterPeers
     .filter(({ cluster }) => cluster !== facts.rejection?.cluster)
     .sort((a, b) => rank(b) - rank(a))
   const [best] = ranked
