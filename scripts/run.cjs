@@ -158,7 +158,7 @@ if (require.main === module) {
   if (IS_WINDOWS && isUnixOnly) {
     console.error(
       "error: this command doesn't run on native Windows; use WSL 2.\n" +
-        'See "On Windows" in README.md.',
+        'See "On Windows" in docs/setup.md.',
     )
     process.exit(2)
   }

@@ -1,5 +1,5 @@
 # For teaching: grades every push to a copy of this repository that has student code in
-# exercises/. To set it up, see "Teaching a class" in docs/exercises.md.
+# exercises/. To set it up, see "Grading on GitHub" in docs/teaching.md.
 name: Grade
 on:
   push:

@@ -31,6 +31,7 @@ export const GUIDES: Group[] = [
   {
     text: 'Learning Raft',
     items: [
+      { text: 'Setup', link: '/setup' },
       { text: 'Algorithm summary', link: '/algorithm' },
       { text: 'Glossary', link: '/glossary' },
       { text: 'Playground', link: '/playground' },
@@ -45,6 +46,7 @@ export const GUIDES: Group[] = [
       { text: 'Exercises', link: '/exercises' },
       { text: 'Projects', link: '/projects' },
       { text: 'Debugging', link: '/debugging' },
+      { text: 'Writing a test', link: '/harness' },
       { text: 'Simulation testing', link: '/exploring' },
       { text: 'Model checking', link: '/model-checking' },
       { text: 'The bug gallery', link: '/gallery' },
@@ -54,10 +56,7 @@ export const GUIDES: Group[] = [
   },
   {
     text: 'Teaching a class',
-    items: [
-      { text: 'Planning a course', link: '/exercises#teaching-a-class' },
-      { text: 'Marking a class', link: '/exercises#marking-a-class' },
-    ],
+    items: [{ text: 'Planning and marking', link: '/teaching' }],
   },
   {
     text: 'Checking another system',
@@ -74,6 +73,7 @@ export const GUIDES: Group[] = [
       { text: 'Running a cluster', link: '/running' },
       { text: 'Deployment recipes', link: '/source/deploy-README-md' },
       { text: 'Membership', link: '/membership' },
+      { text: 'Detecting lost data', link: '/start-up' },
       { text: 'Security', link: '/security' },
       { text: 'Replica reference', link: '/replica' },
       { text: 'HTTP API', link: '/http' },
@@ -88,7 +88,6 @@ export const GUIDES: Group[] = [
     items: [
       { text: 'How to contribute', link: '/source/CONTRIBUTING-md' },
       { text: 'Architecture', link: '/architecture' },
-      { text: 'Start-up internals', link: '/start-up' },
     ],
   },
 ]

@@ -28,7 +28,7 @@ function areas(): string[] {
     ]
   }
   return [
-    ...area(0, 24, 156, 'course', 'a learner’s commands'),
+    ...area(0, 24, 156, 'course', 'a student’s commands'),
     ...area(0, 196, 156, 'live', 'real processes'),
     ...area(0, 368, 156, 'library', 'the npm package'),
     ...area(1, 24, 500, 'sim', 'runs a part in virtual time, and searches for bugs'),

@@ -51,7 +51,7 @@ virtual and the seeds are fixed, so the same code always gets the same grade.
 With --class, it runs every test on each student's own code, and prints a mark
 from 0 to 100 and a status for each. The directory has a subdirectory per
 student, or is a Canvas download. Their code runs in a sandbox, which on Linux
-needs bubblewrap; see "Marking a class" in docs/exercises.md.
+needs bubblewrap; see "The sandbox" in docs/teaching.md.
 
 Examples:
   npm run grade -- exercises/part1                show progress and the first

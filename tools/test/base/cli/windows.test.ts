@@ -97,10 +97,10 @@ test('a quoted name has nothing for a shell to expand, and selects only its test
 const read = (file: string) =>
   readFileSync(join(import.meta.dirname, '../../../..', file), 'utf8')
 
-test('exactly the scripts that the README lists need WSL', () => {
+test('exactly the scripts that the setup page lists need WSL', () => {
   const { scripts } = JSON.parse(read('package.json'))
-  const table = read('README.md')
-    .match(/^\| (Learners|Contributors) \|.*/gm)
+  const table = read('docs/setup.md')
+    .match(/^\| (Readers|Contributors) \|.*/gm)
     ?.join()
   for (const name of Object.keys(scripts)) {
     const isListed = table?.includes(`\`${name}\``)

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest'
 import { CHAPTERS, GUIDES } from '../../../../docs/.vitepress/sidebar.ts'
 import { DOCS_DIR, sourcePageFor } from '../../../../docs/.vitepress/source-pages.ts'
 import { fillReadingTimes } from '../../../../scripts/docs/reading-times.ts'
-import { parseHeadings, parseLinks } from '../../../src/base/markdown/read.ts'
+import { parseLinks } from '../../../src/base/markdown/read.ts'
 import { listFolder } from '../../../src/base/parts/files.ts'
 
 const README = readFileSync(join(DOCS_DIR, '../README.md'), 'utf8')
@@ -17,14 +17,10 @@ function siteLink(target: string): string {
     : `/source/${sourcePageFor(`../${target}`)?.slug}`
 }
 
-/** The pages that the README links to between a heading and the next one. */
-function pagesUnder(heading: string): string[] {
-  const headings = parseHeadings(README)
-  const at = headings.findIndex(({ text }) => text === heading)
-  const [start = 0, end = 0] = [headings[at]?.line, headings[at + 1]?.line]
-  return parseLinks(README)
-    .filter(({ target, line }) => start < line && line < end && target.includes('.md'))
-    .map(({ target }) => siteLink(target))
+/** The pages in one row of the README's table of guides. */
+function pagesFor(group: string): string[] {
+  const row = README.split('\n').find((line) => line.startsWith(`| ${group} |`))
+  return parseLinks(row ?? '').map(({ target }) => siteLink(target))
 }
 
 test('the sidebar lists every page', () => {
@@ -36,7 +32,7 @@ test('the sidebar lists every page', () => {
 })
 
 test.each(GUIDES)('the README has the sidebar’s group $text', ({ text, items }) => {
-  expect(pagesUnder(text)).toEqual(items.map(({ link }) => link))
+  expect(pagesFor(text)).toEqual(items.map(({ link }) => link))
 })
 
 test('the README gives a reading time for every chapter', () => {

@@ -1,4 +1,4 @@
-/** Turns a student's results into a mark and a status. docs/exercises.md explains both. */
+/** Turns a student's results into a mark and a status. docs/teaching.md explains both. */
 import { pluralize } from '../../../base/testlog/plural.ts'
 
 /** The test stages share the other 90 points. */

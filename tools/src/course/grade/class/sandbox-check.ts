@@ -20,7 +20,7 @@ socket.on('error', () => console.log('confined'))`
 
 const ADVICE = `On Linux and WSL, install bubblewrap, as in: sudo apt install bubblewrap
 Docker and Ubuntu 24.04 block it by default, and macOS needs its own sandbox-exec; \
-see "The sandbox" in docs/exercises.md.
+see "The sandbox" in docs/teaching.md.
 On a disposable machine or container, --no-sandbox runs the code with your rights.`
 
 /** @param dir the class's directory. @throws UsageError */
