@@ -14,7 +14,7 @@ import { liveSourcePages } from './live-source-pages.ts'
 import { OriginalParts } from './original-parts.ts'
 import { previews } from './previews.ts'
 import { findRepository, showCloneCommands } from './repository.ts'
-import { anchorGlossaryEntries, miniSearch } from './search.ts'
+import { anchorGlossaryEntries, miniSearch, SYNONYMS } from './search.ts'
 import { sharedFiles } from './shared-files.ts'
 import { CHAPTERS, GUIDES } from './sidebar.ts'
 import { onlySiteFiles } from './site-files.ts'
@@ -80,6 +80,7 @@ export default defineConfig({
     ],
     sidebar: [{ text: 'Tutorial', items: CHAPTERS }, ...GUIDES],
     search: { provider: 'local', options: { miniSearch } },
+    ...{ synonyms: SYNONYMS },
     outline: { level: [2, 3] },
     docFooter: { prev: 'Previous', next: 'Next' },
     // The dev server bundles nothing, so it has no such file.

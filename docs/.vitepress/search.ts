@@ -1,12 +1,20 @@
 /**
- * What the search box indexes, and how it ranks it. A glossary term leads to the section
- * that teaches it and to its definition. Prose outranks source files and the gallery.
+ * What the search box indexes. A glossary term leads to the section that teaches it and to
+ * its definition.
  */
 import { readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import type { DefaultTheme, MarkdownRenderer } from 'vitepress'
+import { stemmer } from 'stemmer'
+import type { MarkdownRenderer } from 'vitepress'
 import { headingAnchor } from '../../tools/src/base/markdown/anchor.ts'
 import { DOCS_DIR, searchSections } from './source-pages.ts'
+import {
+  BOOST,
+  contentWords,
+  type MiniSearch,
+  type Synonyms,
+  toKeyword,
+} from './theme/ranking.ts'
 
 /** A glossary entry is a paragraph that starts with `**[Term](link).**`. */
 const ENTRY_PATTERN = /^\*\*\[(.+?)\]\((.+?)\)\.\*\*(.+)/s
@@ -18,40 +26,35 @@ const GLOSSARY = readFileSync(join(DOCS_DIR, 'glossary.md'), 'utf8')
   .split(/\r?\n\r?\n/)
   .flatMap((paragraph) => parseEntry(paragraph) ?? [])
 
-/**
- * VitePress sends these functions to the browser as text, so those that run during a
- * search can't refer to anything outside themselves.
- */
-export const miniSearch: NonNullable<DefaultTheme.LocalSearchOptions['miniSearch']> = {
+/** An entry may end with a sentence like `Also: *node*, *peer*.` */
+export const SYNONYMS: Synonyms = GLOSSARY.flatMap(({ term, text }) =>
+  [...(text.split('Also:')[1] ?? '').matchAll(/\*(.+?)\*/gs)].map(
+    ([, synonym = '']) => [synonym, term] as const,
+  ),
+)
+
+export const miniSearch: MiniSearch = {
   _splitIntoSections: (file) => {
     if (basename(file) !== 'glossary.md') return searchSections(file) ?? DEFAULT_SECTIONS
     return GLOSSARY.map((entry) => ({ ...entry, titles: ['Glossary', entry.term] }))
   },
   options: {
     // VitePress passes `fields` on to MiniSearch, though its types omit it.
-    ...{ fields: ['title', 'titles', 'text', 'keywords'] },
-    extractField: (section, field) =>
-      field === 'keywords' ? keywords(section) : section[field],
-    // A plural matches its singular.
-    processTerm: (word) =>
-      word
-        .toLowerCase()
-        .replace(/(?<=..)ies$/, 'y')
-        .replace(/(?<=..[^s])s$/, ''),
-  },
-  searchOptions: {
-    // Also try the query as one word, which is how keywords and identifiers are spelled.
-    tokenize: (query) => {
-      const words = query.split(/[\s\p{P}]+/u).filter(Boolean)
-      return words.length > 1 ? [...words, words.join('')] : words
+    ...{ fields: Object.keys(BOOST) },
+    extractField: (section, field) => {
+      if (field === 'keywords') return keywords(section)
+      if (field !== 'definitions') return section[field]
+      return (
+        entriesFor(section)
+          .map(({ term, text }) => `${term} ${text}`)
+          .join(' ') || null
+      )
     },
-    boost: { keywords: 16, title: 4, text: 2, titles: 1 },
-    boostDocument: (id) => {
-      // The gallery's long sections contain most of the words of any question.
-      if (/\/source\/[^/]+$/.test(id) || id.includes('/gallery.html#')) return 0.2
-      // A glossary entry is so short that it would otherwise outscore its chapter.
-      return id.includes('/glossary.html') ? 0.5 : 1
-    },
+    tokenize: (text, field) =>
+      field === 'keywords' ? text.split(' ') : contentWords(text),
+    // The word itself is for a reader who has typed more than its stem, but not all of it.
+    processTerm: (word, field) =>
+      field === 'keywords' ? word : [...new Set([stemmer(word), word])],
   },
 }
 
@@ -80,21 +83,25 @@ interface Section {
   readonly titles: readonly string[]
 }
 
-/** The names that a section defines or teaches, each run together into one word. */
+/** The names that a section defines or teaches. */
 function keywords(section: Section): string | null {
   // "Write-ahead log (WAL)" is two names.
   const names = namesDefinedIn(section).flatMap((name) => name.split('('))
-  return names.map((name) => name.replace(/[\W_]/g, '')).join(' ') || null
+  return names.map(toKeyword).join(' ') || null
 }
 
-function namesDefinedIn({ id, title, titles }: Section): string[] {
-  const target = basename(id).replace('.html', '.md')
-  if (target.startsWith('glossary.md#')) return [title]
+function namesDefinedIn(section: Section): string[] {
+  const { id, title, titles } = section
+  if (id.includes('/glossary.html#')) return [title]
   // Identifiers that are also plain words, like `commit`, would crowd out the chapters.
   if (titles[0]?.includes('/src/')) return /[a-z][A-Z]/.test(title) ? [title] : []
   if (title.endsWith('.ts')) return [basename(title)]
-  // A link to a whole page means its introduction.
+  return entriesFor(section).map(({ term }) => term)
+}
+
+/** The glossary entries that link to a section. A whole page means its introduction. */
+function entriesFor({ id, titles }: Section): typeof GLOSSARY {
+  const target = basename(id).replace('.html', '.md')
   const page = titles.length === 0 ? target.split('#')[0] : null
-  const entries = GLOSSARY.filter(({ link }) => link === target || link === page)
-  return entries.map(({ term }) => term)
+  return GLOSSARY.filter(({ link }) => link === target || link === page)
 }

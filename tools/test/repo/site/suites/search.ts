@@ -41,6 +41,14 @@ pageTest('search leads from every glossary term to its chapter and entry', async
     ['terms', 'part1.html#roles-and-terms'],
     ['majority', 'part0.html#majorities-and-quorums'],
     ['commitUpTo', 'source/part2-src-raft-ts.html#L'],
+    // Stop words, stems, synonyms, an unfinished word and a typo.
+    ['what is it that we persist', 'part3.html#when-to-persist'],
+    ['compacting', 'part6.html#'],
+    ['what if the election is a tie', 'part1.html#election-timeouts'],
+    ['netsplit', 'part0.html#why-consensus-is-hard'],
+    ['linearizab', 'part4.html#linearizability'],
+    ['quorom', 'part0.html#majorities-and-quorums'],
+    ['how do I mark a class', 'teaching.html#marking-a-class'],
   ] as const)
     expect.soft((await topThree(query))[0], query).toContain(BASE + first)
 })

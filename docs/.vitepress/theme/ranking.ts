@@ -1,0 +1,50 @@
+/** How the search box reads a question, and ranks the sections that search.ts indexed. */
+import { stopwords } from '@orama/stopwords/english'
+import { stemmer } from 'stemmer'
+import type { DefaultTheme } from 'vitepress'
+
+export type MiniSearch = NonNullable<DefaultTheme.LocalSearchOptions['miniSearch']>
+/** Each glossary term, after another name for it. */
+export type Synonyms = readonly (readonly [synonym: string, term: string])[]
+
+const STOP_WORDS = new Set(['a', ...stopwords].flatMap(splitWords))
+export const BOOST = { keywords: 30, title: 2, text: 2, definitions: 3, titles: 1 }
+
+function splitWords(text: string): string[] {
+  return text.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? []
+}
+
+export function contentWords(text: string): string[] {
+  return splitWords(text).filter((word) => !STOP_WORDS.has(word))
+}
+
+/** Matches only a query that is this whole name, however it's spaced or inflected. */
+export function toKeyword(name: string): string {
+  return `=${contentWords(name).map(stemmer).join('')}`
+}
+
+export function searchOptions(synonyms: Synonyms): MiniSearch['searchOptions'] {
+  const toPhrase = (text: string) => ` ${splitWords(text).map(stemmer).join(' ')} `
+  return {
+    fields: Object.keys(BOOST),
+    boost: BOOST,
+    tokenize: (query) => {
+      const named = synonyms.filter(([name]) => toPhrase(query).includes(toPhrase(name)))
+      const words = [...named.map(([, term]) => term), query].flatMap(contentWords)
+      return [...new Set([toKeyword(query), ...words.map(stemmer)])]
+    },
+    processTerm: (term) => term,
+    // An unfinished or misspelled word finds something, but never beats an exact match.
+    prefix: (_, i, terms) => i > 0 && i === terms.length - 1,
+    fuzzy: (term, i) => i > 0 && term.length > 4 && 0.2,
+    weights: { prefix: 0.1, fuzzy: 0.1 },
+    // A section that keeps using a word is about it.
+    bm25: { k: 2, b: 0.7, d: 0.5 },
+    boostDocument: (id) => {
+      if (id.includes('/algorithm.html')) return 1.3
+      if (/\/part\d\.html/.test(id)) return 1
+      // Code and the gallery's long sections contain most of the words of any question.
+      return /\/source\/[^/]+(?<!-md)\.html|\/gallery\.html#/.test(id) ? 0.2 : 0.6
+    },
+  }
+}
