@@ -75,6 +75,30 @@ pageTest.each([
   await expect.poll(place, { timeout: STEP_TIMEOUT_MS }).toEqual(after)
 })
 
+pageTest('Back and Forward skip the search box, however it was closed', async () => {
+  const page = await openHome()
+  const box = page.locator('.VPLocalSearchBox')
+  const result = box.locator('.result[href*="part0.html"]').first()
+  const searchAnd = async (close: () => Promise<unknown>) => {
+    await page.locator('#local-search button').click()
+    await box.locator('input').fill('majority')
+    await result.waitFor()
+    await close()
+    await box.waitFor({ state: 'detached' })
+  }
+  const shows = (name: string) => page.locator(`.vp-doc[class*="_${name}"]`).waitFor()
+  await navigate(page, 'part1')
+  const entries = await page.evaluate('history.length')
+  await searchAnd(() => page.keyboard.press('Escape'))
+  expect(await page.evaluate('history.length')).toBe(entries)
+  await searchAnd(() => result.click())
+  await shows('part0')
+  await searchAnd(() => page.goBack())
+  await shows('part1')
+  await page.goForward()
+  await shows('part0')
+})
+
 pageTest('Copy takes a block’s commands, or an experiment’s new code', async () => {
   const permissions = ['clipboard-read', 'clipboard-write']
   const page = await openHome({ ...DESKTOP, permissions })
