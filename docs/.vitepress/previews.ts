@@ -2,7 +2,7 @@
 import { execFile } from 'node:child_process'
 import { mkdtempSync, readFileSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { promisify, stripVTControlCharacters } from 'node:util'
 import { globSync } from 'tinyglobby'
 import type { Plugin } from 'vitepress'
@@ -10,17 +10,12 @@ import { explanationPage } from '../../scripts/site/notices.ts'
 import { listPages } from '../../scripts/site/pages.ts'
 import { onExit, removeIfPossible } from '../../tools/src/base/cli/cleanup.ts'
 import { ROOT } from '../../tools/src/base/cli/root.ts'
+import { git } from '../../tools/src/base/parts/edited.ts'
 import { listFolder } from '../../tools/src/base/parts/files.ts'
+import { listCheckout } from '../../tools/test/repo/docs/scratch.ts'
 
 const PAGE_URL_PATTERN =
   /\/((?:timelines|diffs)\/[\w-]+)\/([\w-]+\.(?:html|css))(?:\?|$)/
-/** Everything that a page depends on. */
-const INPUTS = [
-  'part+([0-9])/{{src,test}/**,*.{json,md}}',
-  'tools/{src/**,*.ts}',
-  'scripts/site/*',
-  'docs/*.md',
-]
 /** The loop guards stop most endless runs much sooner. */
 const TIMEOUT_MS = 180_000
 
@@ -75,8 +70,12 @@ export function previews(): Plugin {
 /** Goes by time, since contents would hide an edit that is undone while a run starts. */
 function inputsVersion(): string {
   const changedAt = (file: string) =>
-    statSync(join(ROOT, file), { throwIfNoEntry: false })?.ctimeMs
-  const files = globSync(INPUTS, { cwd: ROOT, ignore: '**/node_modules' }).sort()
+    statSync(resolve(ROOT, file), { throwIfNoEntry: false })?.ctimeMs
+  // A timeline runs in a copy of the checkout, and git says which edits are the reader's.
+  const files = listCheckout(ROOT).filter(Boolean)
+  const gitDir = git(ROOT, ['rev-parse', '--git-common-dir'])?.trim()
+  const options = { absolute: true, ignore: 'objects' }
+  if (gitDir) files.push(...globSync('**', { ...options, cwd: resolve(ROOT, gitDir) }))
   return files.map((file) => `${file} ${changedAt(file)}`).join('\n')
 }
 

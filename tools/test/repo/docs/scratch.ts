@@ -129,7 +129,7 @@ export class ScratchRepo {
 }
 
 /** The site's timelines need a copy too, and a reader with a ZIP may have no git. */
-function listCheckout(root: string): string[] {
+export function listCheckout(root: string): string[] {
   const args = ['ls-files', '-z', '--cached', '--others', '--exclude-standard']
   const { stdout } = execaSync('git', args, { cwd: root, reject: false })
   if (stdout) return stdout.split('\0')

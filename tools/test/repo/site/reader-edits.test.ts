@@ -1,13 +1,13 @@
 /** A reader edits the parts while `npm run docs` serves them. */
-import { readFileSync, writeFileSync } from 'node:fs'
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { execa } from 'execa'
 import { expect, onTestFinished, test } from 'vitest'
 import { blockExamples } from '../../../../scripts/site/examples.ts'
 import { changeStatus } from '../../../../scripts/site/reader-edits.ts'
 import { ROOT } from '../../../src/base/cli/root.ts'
 import { applyChange, changeBlocks } from '../../../src/base/markdown/changes.ts'
 import { listParts } from '../../../src/base/parts/find.ts'
+import { gitIn } from '../../support/git.ts'
 import { quote } from '../../support/quote.ts'
 import { ScratchRepo } from '../docs/scratch.ts'
 import { startDevServer } from './dev-server.ts'
@@ -33,12 +33,13 @@ test('another edit to the same line is in the way', () => {
 const OPTIONS = { tags: ['slow', 'real-time'], timeout: 600_000 }
 
 test(
-  'the dev server follows an edit, a syntax error and their undoing',
+  'the dev server follows edits, a syntax error and git’s index',
   OPTIONS,
   async () => {
     const scratch = new ScratchRepo(ROOT)
     onTestFinished(() => scratch.remove())
-    await execa('git', ['add', 'part1'], { cwd: scratch.folder })
+    const git = gitIn(scratch.folder)
+    git('add part1 part2')
     const address = await startDevServer(scratch.folder)
     const get = async (path: string) => {
       const response = await fetch(`${address}/${path}`)
@@ -72,5 +73,14 @@ test(
       '<body data-status="pass"',
     ])
     expect(await sourcePage()).not.toContain('your edits')
+
+    const diff = async () =>
+      (await get('diffs/part2/index.html')).match(/Timbuktu|Zanzibar/g)
+    scratch.write('part2/src/mine.ts', ['// Timbuktu'])
+    expect(await diff()).toBeNull()
+    git('add part2')
+    expect(await diff()).toEqual(['Timbuktu'])
+    appendFileSync(join(scratch.folder, 'part2/raft.proto'), '// Zanzibar\n')
+    expect(await diff()).toContain('Zanzibar')
   },
 )
