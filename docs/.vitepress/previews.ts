@@ -15,7 +15,7 @@ import { listFolder } from '../../tools/src/base/parts/files.ts'
 import { listCheckout } from '../../tools/test/repo/docs/scratch.ts'
 
 const PAGE_URL_PATTERN =
-  /\/((?:timelines|diffs)\/[\w-]+)\/([\w-]+\.(?:html|css))(?:\?|$)/
+  /\/((?:timelines|diffs)\/[\w-]+)\/([\w-]+\.(?:html|css))?(?:\?|$)/
 /** The loop guards stop most endless runs much sooner. */
 const TIMEOUT_MS = 180_000
 
@@ -50,8 +50,9 @@ export function previews(): Plugin {
     name: 'previews',
     configureServer({ middlewares }) {
       middlewares.use(async (request, response, next) => {
-        const [, path, name] = PAGE_URL_PATTERN.exec(request.url ?? '') ?? []
-        if (!path || !name) return next()
+        const [, path, name = 'index.html'] =
+          PAGE_URL_PATTERN.exec(request.url ?? '') ?? []
+        if (!path) return next()
         const [status, body] = await serve(path, name).catch((error) => {
           pages.delete(path)
           return [200, describeFailure(error)] as const

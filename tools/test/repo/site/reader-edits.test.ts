@@ -74,8 +74,7 @@ test(
     ])
     expect(await sourcePage()).not.toContain('your edits')
 
-    const diff = async () =>
-      (await get('diffs/part2/index.html')).match(/Timbuktu|Zanzibar/g)
+    const diff = async () => (await get('diffs/part2/')).match(/Timbuktu|Zanzibar/g)
     scratch.write('part2/src/mine.ts', ['// Timbuktu'])
     expect(await diff()).toBeNull()
     git('add part2')
