@@ -74,9 +74,10 @@ test(
     ])
     expect(await sourcePage()).not.toContain('your edits')
 
-    const diff = async () => (await get('diffs/part2/')).match(/Timbuktu|Zanzibar/g)
+    const diff = async () =>
+      (await get('diffs/part2/')).match(/Timbuktu|Zanzibar|new files/g)
     scratch.write('part2/src/mine.ts', ['// Timbuktu'])
-    expect(await diff()).toBeNull()
+    expect(await diff()).toEqual(['new files'])
     git('add part2')
     expect(await diff()).toEqual(['Timbuktu'])
     appendFileSync(join(scratch.folder, 'part2/raft.proto'), '// Zanzibar\n')
