@@ -129,6 +129,9 @@ function describeRun(
   const { part, exitCode } = example
   const isEdited = files.length > 0
   const isChapters = files.every((file) => isAsInChapter(ROOT, example, file))
+  const advice = example.changes.some(({ isKept }) => isKept)
+    ? 'The chapter’s run has only the edits up to that point.'
+    : `To see the chapter’s run, ${undoAdvice(ROOT, part)} and reload.`
   const [expected, actual] = exitCode === 0 ? ['passes', 'fails'] : ['fails', 'passes']
   return [
     isEdited && `This run uses your edits to ${listed(files)}.`,
@@ -136,7 +139,7 @@ function describeRun(
     isEdited && isAdded && 'It also has the edit that the chapter asks for.',
     isBlocked && 'It lacks the chapter’s edit, because those lines have changed.',
     isUnexpected && `It ${actual}, but the chapter’s run ${expected}.`,
-    !isChapters && `To see the chapter’s run, ${undoAdvice(ROOT, part)} and reload.`,
+    !isChapters && advice,
   ]
     .filter(Boolean)
     .join(' ')

@@ -7,6 +7,8 @@ interface FileEdit {
   readonly file: string
   readonly lines: readonly string[]
   readonly isNew?: true
+  /** The reader keeps it to the end of the chapter. */
+  readonly isKept?: true
 }
 
 /** A command and the edits before it. Edits are undone afterward, but new files stay. */
@@ -38,6 +40,7 @@ export function parseDocCommands(text: string): DocCommand[] {
         file,
         lines: block.lines,
         ...(kind === 'file' && { isNew: true }),
+        ...((kind === 'add' || kind === 'fix') && { isKept: true }),
       }
       changes.push(edit)
       if (kind !== 'change' && (kind !== 'file' || lasting.length > 0))

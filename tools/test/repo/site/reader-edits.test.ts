@@ -82,5 +82,13 @@ test(
     expect(await diff()).toEqual(['Timbuktu'])
     appendFileSync(join(scratch.folder, 'part2/raft.proto'), '// Zanzibar\n')
     expect(await diff()).toContain('Zanzibar')
+
+    // That chapter says to keep every edit until its end.
+    const [earlier] = blockExamples(read('docs/extend.md'))
+    git('add part5')
+    appendFileSync(join(scratch.folder, 'part5/src/kv.ts'), '// A later edit\n')
+    const notice = /id="edit-notice".*/.exec(await get(`${earlier?.path}/index.html`))
+    expect(notice?.[0]).toContain('your edits to')
+    expect(notice?.[0]).not.toContain('undo')
   },
 )
