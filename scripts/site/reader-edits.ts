@@ -33,7 +33,9 @@ export function isAsInChapter(
         isNew ? `${lines.join('\n')}\n` : applyChange(text || '', lines),
       original ?? false,
     )
-  return expected !== original && expected === readIfExists(root, file)
+  if (!expected || expected === original) return false
+  // The site's Copy button leaves out the final newline.
+  return expected.trimEnd() === readIfExists(root, file)?.trimEnd()
 }
 
 export function readIfExists(root: string, file: string): string | null {

@@ -3,12 +3,14 @@ import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { blockExamples } from '../../../../scripts/site/examples.ts'
-import { changeStatus } from '../../../../scripts/site/reader-edits.ts'
+import { changeStatus, isAsInChapter } from '../../../../scripts/site/reader-edits.ts'
 import { ROOT } from '../../../src/base/cli/root.ts'
 import { applyChange, changeBlocks } from '../../../src/base/markdown/changes.ts'
 import { listParts } from '../../../src/base/parts/find.ts'
+import { FILE_LIST } from '../../../src/base/parts/released-part.ts'
 import { gitIn } from '../../support/git.ts'
 import { quote } from '../../support/quote.ts'
+import { tempFolder } from '../../support/temp-folder.ts'
 import { ScratchRepo } from '../docs/scratch.ts'
 import { startDevServer } from './dev-server.ts'
 
@@ -28,6 +30,19 @@ test.each(listParts(ROOT))('each edit in %s is recognized once it is made', (par
 
 test('another edit to the same line is in the way', () => {
   expect(changeStatus({ file: '', lines: ['-a', '+b'] }, 'c\n')).toBe('blocked')
+})
+
+test('a test that is saved without its final newline is still the chapter’s', () => {
+  const file = 'part2/test/takeover.test.ts'
+  const release = { [FILE_LIST]: '0123456789 test/lab.ts\n', 'part2/test/lab.ts': '' }
+  const matches = blockExamples(read('docs/part2.md')).flatMap((example) => {
+    const text = example.changes.find((each) => each.file === file)?.lines.join('\n')
+    if (!text) return []
+    return [text, `${text}\n`, `${text}\n// Mine`].map((saved) =>
+      isAsInChapter(tempFolder({ ...release, [file]: saved }), example, file),
+    )
+  })
+  expect(matches).toEqual([true, true, false])
 })
 
 const OPTIONS = { tags: ['slow', 'real-time'], timeout: 600_000 }
