@@ -25,7 +25,7 @@ import { writeFilesAtomic } from '../../tools/src/base/cli/files/atomic-write.ts
 import { ROOT } from '../../tools/src/base/cli/root.ts'
 import { printLine } from '../../tools/src/base/cli/terminal/print.ts'
 import { unbroken } from '../../tools/src/base/cli/terminal/wrap.ts'
-import { locateChange } from '../../tools/src/base/markdown/changes.ts'
+import { applyChange, locateChange } from '../../tools/src/base/markdown/changes.ts'
 import { markdownFiles } from '../../tools/src/base/markdown/files.ts'
 import {
   type CodeBlock,
@@ -76,10 +76,11 @@ export function fillExcerpts(
   const problems = findMarkerProblems(text)
   const differences: string[] = []
   if (problems.length > 0) return { text, differences, problems }
-  for (const block of parseCodeBlocks(text).reverse()) {
+  const blocks = parseCodeBlocks(text)
+  for (let block = blocks.pop(); block; block = blocks.pop()) {
     if (!CAPTIONED_MARKER.test(block.marker)) continue
     try {
-      const { code, caption } = contentsOf(block, readSource, pathToRoot)
+      const { code, caption } = contentsOf(block, blocks, readSource, pathToRoot)
       const start = block.firstLine - 1
       const fenceIndex = start + block.lines.length
       const hasCaption =
@@ -142,6 +143,7 @@ const ADDRESS_PATTERN =
 /** The caption is Markdown, so that it shows on a code host as well as on the site. */
 function contentsOf(
   { marker, lines: diff }: CodeBlock,
+  earlierBlocks: readonly CodeBlock[],
   readSource: (file: string) => string,
   pathToRoot: string,
 ): { code: readonly string[]; caption: string } {
@@ -164,10 +166,14 @@ function contentsOf(
         `run ${unbroken('npm run propagate')}, or edit the diff`,
     )
   }
-  const { firstLine, lastLine } = place
+  // The reader's file has the lasting edits so far, but the link leads to our file.
+  const edited = earlierBlocks
+    .filter((block) => [`add: ${file}`, `fix: ${file}`].includes(block.marker))
+    .reduce((text, { lines }) => applyChange(text, lines) || text, readSource(file))
+  const { firstLine, lastLine } = locateChange(edited, diff) ?? place
   const range =
     firstLine === lastLine ? `line ${firstLine}` : `lines ${firstLine}–${lastLine}`
-  const caption = `Edit ${link(`${file}, ${range}`, file, firstLine, lastLine)}`
+  const caption = `Edit ${link(`${file}, ${range}`, file, place.firstLine, place.lastLine)}`
   return { code: diff, caption }
 }
 

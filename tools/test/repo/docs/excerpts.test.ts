@@ -88,6 +88,17 @@ test.each([
   expect(fill(text.replace('6–7', '8–9')).text).toBe(text)
 })
 
+test.each([
+  ['add: a.ts', 7],
+  ['add: b.ts', 6],
+  ['change: a.ts', 6],
+])('after "%s", a caption says line %i, and links to our line', (marker, line) => {
+  const earlier = experiment('a.ts', '+// New\n export const LIMIT = 10')
+  const later = experiment('a.ts', '-type Role =')
+  const { text } = fill(`${earlier.replace('change: a.ts', marker)}\n${later}`)
+  expect(text).toContain(`[a.ts, line ${line}](../a.ts#L6-L6)`)
+})
+
 test.each(['-missing', '-  }'])('an experiment must match once, unlike "%s"', (diff) => {
   expect(fill(experiment('a.ts', diff)).problems).toEqual([
     expect.stringContaining('1: this diff must match a.ts in exactly one place'),
