@@ -99,6 +99,20 @@ pageTest('Back and Forward skip the search box, however it was closed', async ()
   await shows('part0')
 })
 
+pageTest('Enter on a search result in the same page leaves answers open', async () => {
+  const { page } = await newPage()
+  await page.goto(`${siteAddress()}/part1.html`)
+  await page.waitForFunction('history.state?.entry')
+  await page.locator('.vp-doc summary').first().click()
+  await page.locator('#local-search button').click()
+  await page.locator('#localsearch-input').fill('roles and terms')
+  await page.locator('.result[href$="part1.html#roles-and-terms"]').hover()
+  await page.locator('.result.selected[href$="#roles-and-terms"]').waitFor()
+  await page.keyboard.press('Enter')
+  await page.waitForFunction('location.hash && history.state?.entry')
+  expect(await page.locator('details[open]').count()).toBe(1)
+})
+
 pageTest('Copy takes a block’s commands, or an experiment’s new code', async () => {
   const permissions = ['clipboard-read', 'clipboard-write']
   const page = await openHome({ ...DESKTOP, permissions })
