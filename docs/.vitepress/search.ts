@@ -1,20 +1,11 @@
-/**
- * What the search box indexes. A glossary term leads to the section that teaches it and to
- * its definition.
- */
+/** What the search box indexes. A glossary term leads to the section that teaches it. */
 import { readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { stemmer } from 'stemmer'
 import type { MarkdownRenderer } from 'vitepress'
 import { headingAnchor } from '../../tools/src/base/markdown/anchor.ts'
 import { DOCS_DIR, searchSections } from './source-pages.ts'
-import {
-  BOOST,
-  contentWords,
-  type MiniSearch,
-  type Synonyms,
-  toKeyword,
-} from './theme/ranking.ts'
+import { BOOST, contentWords, type MiniSearch, toKeyword } from './theme/ranking.ts'
 
 /** A glossary entry is a paragraph that starts with `**[Term](link).**`. */
 const ENTRY_PATTERN = /^\*\*\[(.+?)\]\((.+?)\)\.\*\*(.+)/s
@@ -27,10 +18,8 @@ const GLOSSARY = readFileSync(join(DOCS_DIR, 'glossary.md'), 'utf8')
   .flatMap((paragraph) => parseEntry(paragraph) ?? [])
 
 /** An entry may end with a sentence like `Also: *node*, *peer*.` */
-export const SYNONYMS: Synonyms = GLOSSARY.flatMap(({ term, text }) =>
-  [...(text.split('Also:')[1] ?? '').matchAll(/\*(.+?)\*/gs)].map(
-    ([, synonym = '']) => [synonym, term] as const,
-  ),
+export const SYNONYMS = GLOSSARY.flatMap(({ term, text }) =>
+  (text.split('Also:')[1]?.split(',') ?? []).map((name) => ({ name, term })),
 )
 
 export const miniSearch: MiniSearch = {
@@ -42,19 +31,16 @@ export const miniSearch: MiniSearch = {
     // VitePress passes `fields` on to MiniSearch, though its types omit it.
     ...{ fields: Object.keys(BOOST) },
     extractField: (section, field) => {
-      if (field === 'keywords') return keywords(section)
+      if (field === 'keywords') return namesDefinedIn(section).join('\n') || null
       if (field !== 'definitions') return section[field]
-      return (
-        entriesFor(section)
-          .map(({ term, text }) => `${term} ${text}`)
-          .join(' ') || null
-      )
+      const entries = entriesFor(section).flatMap(({ term, text }) => [term, text])
+      return entries.join(' ') || null
     },
+    // "Write-ahead log (WAL)" is two names.
     tokenize: (text, field) =>
-      field === 'keywords' ? text.split(' ') : contentWords(text),
+      field === 'keywords' ? text.split(/[\n(]/).map(toKeyword) : contentWords(text),
     // The word itself is for a reader who has typed more than its stem, but not all of it.
-    processTerm: (word, field) =>
-      field === 'keywords' ? word : [...new Set([stemmer(word), word])],
+    processTerm: (word) => [...new Set([stemmer(word), word])],
   },
 }
 
@@ -84,12 +70,6 @@ interface Section {
 }
 
 /** The names that a section defines or teaches. */
-function keywords(section: Section): string | null {
-  // "Write-ahead log (WAL)" is two names.
-  const names = namesDefinedIn(section).flatMap((name) => name.split('('))
-  return names.map(toKeyword).join(' ') || null
-}
-
 function namesDefinedIn(section: Section): string[] {
   const { id, title, titles } = section
   if (id.includes('/glossary.html#')) return [title]

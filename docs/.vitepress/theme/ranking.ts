@@ -4,8 +4,7 @@ import { stemmer } from 'stemmer'
 import type { DefaultTheme } from 'vitepress'
 
 export type MiniSearch = NonNullable<DefaultTheme.LocalSearchOptions['miniSearch']>
-/** Each glossary term, after another name for it. */
-export type Synonyms = readonly (readonly [synonym: string, term: string])[]
+type Synonym = Readonly<Record<'name' | 'term', string>>
 
 const STOP_WORDS = new Set(['a', ...stopwords].flatMap(splitWords))
 export const BOOST = { keywords: 30, title: 2, text: 2, definitions: 3, titles: 1 }
@@ -23,18 +22,17 @@ export function toKeyword(name: string): string {
   return `=${contentWords(name).map(stemmer).join('')}`
 }
 
-export function searchOptions(synonyms: Synonyms): MiniSearch['searchOptions'] {
-  const toPhrase = (text: string) => ` ${splitWords(text).map(stemmer).join(' ')} `
+export function searchOptions(synonyms: Synonym[]): MiniSearch['searchOptions'] {
+  const phrase = (text: string) => ` ${splitWords(text).map(stemmer).join(' ')} `
   return {
-    fields: Object.keys(BOOST),
     boost: BOOST,
     tokenize: (query) => {
-      const named = synonyms.filter(([name]) => toPhrase(query).includes(toPhrase(name)))
-      const words = [...named.map(([, term]) => term), query].flatMap(contentWords)
+      const used = synonyms.filter(({ name }) => phrase(query).includes(phrase(name)))
+      const words = [...used.map(({ term }) => term), query].flatMap(contentWords)
       return [...new Set([toKeyword(query), ...words.map(stemmer)])]
     },
     processTerm: (term) => term,
-    // An unfinished or misspelled word finds something, but never beats an exact match.
+    // An unfinished or misspelled word finds something, but counts for little.
     prefix: (_, i, terms) => i > 0 && i === terms.length - 1,
     fuzzy: (term, i) => i > 0 && term.length > 4 && 0.2,
     weights: { prefix: 0.1, fuzzy: 0.1 },
