@@ -24,7 +24,7 @@ export function writeDiff({ from, to }: PartDiff, outDir: string): void {
 }
 
 /** The site doesn't even name a reader's own files. An unpacked archive has no git. */
-export function publishedFiles(part: string): string[] {
+function publishedFiles(part: string): string[] {
   const tracked = git(ROOT, ['-C', part, 'ls-files', '-z'])
   return tracked ? tracked.split('\0') : listSourceFiles(join(ROOT, part)).paths
 }

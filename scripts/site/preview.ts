@@ -7,15 +7,15 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { redirectTempDir } from '../../tools/src/base/cli/cleanup.ts'
 import { ROOT } from '../../tools/src/base/cli/root.ts'
+import { git } from '../../tools/src/base/parts/edited.ts'
 import { listFolder } from '../../tools/src/base/parts/files.ts'
-import { listSourceFiles } from '../../tools/src/course/diff/files.ts'
 import {
   formatTestError,
   type TestError,
 } from '../../tools/src/course/dotest/failure.ts'
 import { LoadError } from '../../tools/src/course/dotest/vitest/tests.ts'
 import { ScratchRepo } from '../../tools/test/repo/docs/scratch.ts'
-import { publishedFiles, writeDiff } from './diffs.ts'
+import { writeDiff } from './diffs.ts'
 import { ExampleRunner, NoTestError, useReadersEnvironment } from './example-runner.ts'
 import type { Example } from './examples.ts'
 import { explanationPage, NOTICE_FILE, withNotice } from './notices.ts'
@@ -54,10 +54,8 @@ function previewDiff(diff: PartDiff): void {
   writeDiff(diff, outDir)
   const parts = [diff.from, diff.to]
   const files = parts.flatMap((part) => editedFiles(ROOT, part))
-  const published = parts.flatMap(publishedFiles)
-  const sources = parts.flatMap((part) => listSourceFiles(join(ROOT, part)).paths)
   let text = files.length > 0 ? `This diff includes your edits to ${listed(files)}.` : ''
-  if (sources.some((path) => !published.includes(path)))
+  if (git(ROOT, ['ls-files', '--others', '--exclude-standard', ...parts]))
     text += ` To see your new files too, run \`npm run diff -- ${parts.join(' ')}\`.`
   addNotice(text)
 }

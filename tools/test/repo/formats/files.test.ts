@@ -64,7 +64,7 @@ test.each([
   }
   const { rows, analysis } = await read(oldName)
   expect({ rows, analysis }).toEqual(await read(newName))
-  expect(analysis.violations).toMatchObject([{ invariant: newName }])
+  expect(analysis?.violations).toMatchObject([{ invariant: newName }])
   // The reader's own words stay.
   expect(rows[2]).toMatchObject({ test: oldName, msg: oldName })
   expect(rows[4]).toMatchObject({ test: oldName, invariant: newName })
