@@ -36,8 +36,6 @@ export function searchOptions(synonyms: Synonym[]): MiniSearch['searchOptions'] 
     prefix: (_, i, terms) => i > 0 && i === terms.length - 1,
     fuzzy: (term, i) => i > 0 && term.length > 4 && 0.2,
     weights: { prefix: 0.1, fuzzy: 0.1 },
-    // A section that keeps using a word is about it.
-    bm25: { k: 2, b: 0.7, d: 0.5 },
     boostDocument: (id) => {
       if (id.includes('/algorithm.html')) return 1.3
       if (/\/part\d\.html/.test(id)) return 1
