@@ -71,10 +71,8 @@ interface Section {
 
 /** The names that a section defines or teaches. */
 function namesDefinedIn(section: Section): string[] {
-  const { id, title, titles } = section
+  const { id, title } = section
   if (id.includes('/glossary.html#')) return [title]
-  // Identifiers that are also plain words, like `commit`, would crowd out the chapters.
-  if (titles[0]?.includes('/src/')) return /[a-z][A-Z]/.test(title) ? [title] : []
   if (title.endsWith('.ts')) return [basename(title)]
   return entriesFor(section).map(({ term }) => term)
 }

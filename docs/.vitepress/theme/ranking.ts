@@ -7,7 +7,7 @@ export type MiniSearch = NonNullable<DefaultTheme.LocalSearchOptions['miniSearch
 type Synonym = Readonly<Record<'name' | 'term', string>>
 
 const STOP_WORDS = new Set(['a', ...stopwords].flatMap(splitWords))
-export const BOOST = { keywords: 30, title: 2, text: 2, definitions: 3, titles: 1 }
+export const BOOST = { keywords: 30, title: 2, text: 2, definitions: 4, titles: 1 }
 
 function splitWords(text: string): string[] {
   return text.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? []
@@ -36,11 +36,13 @@ export function searchOptions(synonyms: Synonym[]): MiniSearch['searchOptions'] 
     prefix: (_, i, terms) => i > 0 && i === terms.length - 1,
     fuzzy: (term, i) => i > 0 && term.length > 4 && 0.2,
     weights: { prefix: 0.1, fuzzy: 0.1 },
-    boostDocument: (id) => {
+    boostDocument: (id, term, { title } = {}) => {
+      // An identifier leads to its declaration, unless it's a plain word like `commit`.
+      if (/[a-z][A-Z]/.test(`${title}`) && term === stemmer(`${title}`)) return 3
       if (id.includes('/algorithm.html')) return 1.3
       if (/\/part\d\.html/.test(id)) return 1
       // Code and the gallery's long sections contain most of the words of any question.
-      return /\/source\/[^/]+(?<!-md)\.html|\/gallery\.html#/.test(id) ? 0.2 : 0.6
+      return /\/source\/[^/]+(?<!-md)\.html|\/gallery\.html#/.test(id) ? 0.2 : 0.7
     },
   }
 }

@@ -48,6 +48,7 @@ pageTest('search leads from every glossary term to its chapter and entry', async
     ['netsplit', 'part0.html#why-consensus-is-hard'],
     ['linearizab', 'part4.html#linearizability'],
     ['quorom', 'part0.html#majorities-and-quorums'],
+    ['when should I take a snapshot', 'part6.html#when-to-take-a-snapshot'],
     ['how do I mark a class', 'teaching.html#marking-a-class'],
   ] as const)
     expect.soft((await topThree(query))[0], query).toContain(BASE + first)
