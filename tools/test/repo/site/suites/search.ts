@@ -40,7 +40,8 @@ pageTest('search leads from every glossary term to its chapter and entry', async
     ['retries', 'part4.html#client-retries'],
     ['terms', 'part1.html#roles-and-terms'],
     ['majority', 'part0.html#majorities-and-quorums'],
-    ['commitUpTo', 'source/part2-src-raft-ts.html#L'],
+    // Several parts' versions have the same score.
+    ['commitUpTo', 'source/part'],
     // Stop words, stems, synonyms, an unfinished word and a typo.
     ['what is it that we persist', 'part3.html#when-to-persist'],
     ['compacting', 'part6.html#'],
