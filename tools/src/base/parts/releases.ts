@@ -1,5 +1,6 @@
 /** The commits of the releases, latest first. */
 export const RELEASES: readonly string[] = [
+  '356550470ccf2767567f59fe4a4e3a82db0a607b',
   '9cd2dc63f2dec41785692eaa550dd5aedd04dc77',
   '0939de4cb26b9d13c92e6db8d1cc91a8a8b22656',
   'a4f0f6949a8e402119093b3868c0066a4af02301',
