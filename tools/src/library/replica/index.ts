@@ -1,5 +1,6 @@
 /** `raft-tutorial/replica`: a part 7 server in your program, running your state machine. */
 import './own-fetch.ts'
+import { AsyncResource } from 'node:async_hooks'
 import { EventEmitter, once, setMaxListeners } from 'node:events'
 import { NotDone } from '../../../../part7/src/client.ts'
 import { realClock } from '../../../../part7/src/operation/http/transport.ts'
@@ -89,6 +90,8 @@ export async function startReplica<S extends object, C, R>(
   setMaxListeners(0, signal, events)
   const warnings = new Warnings(serveOptions.id, serveOptions.logger)
   const trust = new Trust(serveOptions.id, acceptState)
+  // Otherwise `apply` would run in the async context of some unrelated call.
+  const owner = new AsyncResource('RaftReplica')
   const stopping = once(signal, 'abort')
   const requestStop = () => controller.abort(new NotDone(STOPPED))
   let failure: Error | null = null
@@ -117,7 +120,8 @@ export async function startReplica<S extends object, C, R>(
       },
       whyNoSnapshot: () => monitors.whyNoSnapshots(),
       whyNotReady: () => trust.whyNoResults(),
-      schedule: (applyEntry) => work.inTurn(applyEntry, onFatal),
+      schedule: (applyEntry) =>
+        work.inTurn(() => owner.runInAsyncScope(applyEntry), onFatal),
       flush: () => work.finish(),
       onRestored() {
         trust.reset()
@@ -160,7 +164,7 @@ export async function startReplica<S extends object, C, R>(
       checkQuery(query, 'watch')
       return watch({
         ...{ events, catchUp, signals: [signal, ...watchSignals(options)] },
-        runQuery: (signal) => queries.watch(query, signal),
+        runQuery: queries.watcher(query),
         failure: () => failure,
       })
     },

@@ -1,4 +1,5 @@
 /** Validates the options of `startReplica`, and turns them into those of a server. */
+import { AsyncResource } from 'node:async_hooks'
 import { resolve } from 'node:path'
 import { type Logger, pino } from 'pino'
 import { z } from 'zod'
@@ -120,5 +121,6 @@ function createLogger(log?: (line: string) => void): Logger {
       // We log in the middle of Raft's handlers, which must run to their end.
     }
   }
-  return pino({ enabled: log !== undefined }, { write })
+  // Raft's timers inherit the async context of any call that happens to reset them.
+  return pino({ enabled: log !== undefined }, { write: AsyncResource.bind(write) })
 }

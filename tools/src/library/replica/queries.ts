@@ -7,6 +7,7 @@
  * copy. If a command has come since, it gets the state itself, but only where the state
  * check would notice a write.
  */
+import { AsyncResource } from 'node:async_hooks'
 import { EventEmitter, once } from 'node:events'
 import { NotDone } from '../../../../part7/src/client.ts'
 import type { LocalReplica } from './local-replica.ts'
@@ -32,6 +33,13 @@ export interface QueryOptions<S> extends LocalReplica<S> {
   readonly whyNoResults: () => string | null
   /** Whether another server is comparing its state with this one. */
   readonly hasWitness: () => boolean
+}
+
+/** The queue runs a query later, on behalf of whoever started its slice. */
+interface BoundQuery<S> {
+  readonly source: string
+  /** Runs in the async context of the query's own caller, and encodes the result. */
+  readonly evaluate: (state: S) => string
 }
 
 /** What we know of the queries that have the same source text. */
@@ -66,16 +74,21 @@ export class Queries<S> {
 
   /** @returns the encoded result. @throws TypeError, or whatever the query throws. */
   read(query: Query<S>): Promise<string> {
-    return this.options.work.run(this.execute(query, false))
+    return this.options.work.run(this.execute(bind(query), false))
+  }
+
+  /** Binds the query now, since any caller may advance the watcher. */
+  watcher(query: Query<S>): (signal: AbortSignal) => Promise<string> {
+    return this.watch.bind(this, bind(query))
   }
 
   /**
    * Like `read`, but it waits for a check instead of getting the state itself. A watcher
    * runs after the same commands on every replica, so its writes could leave hashes equal.
    */
-  async watch(query: Query<S>, signal: AbortSignal): Promise<string> {
+  private async watch(query: BoundQuery<S>, signal: AbortSignal): Promise<string> {
     const delayMs = this.nextCheckAt - performance.now()
-    if (delayMs > 0 && this.known.has(String(query))) {
+    if (delayMs > 0 && this.known.has(query.source)) {
       // Watchers that wake together share a copy.
       this.turnTimer ??= setTimeout(() => {
         this.turnTimer = null
@@ -86,11 +99,11 @@ export class Queries<S> {
     return this.options.work.run(this.execute(query, true))
   }
 
-  private *execute(query: Query<S>, isWatcher: boolean): Steps<string> {
+  private *execute(query: BoundQuery<S>, isWatcher: boolean): Steps<string> {
     const reason = this.options.whyNoResults()
     if (reason) throw new NotDone(reason)
     const state = this.options.state()
-    const source = String(query)
+    const { source } = query
     const history = this.known.get(source)
     const copy = this.isCopyCurrent ? this.copy : null
     const isOptional =
@@ -103,14 +116,14 @@ export class Queries<S> {
     }
     if (copy) this.borrowers.add(history)
     else history.hasHadState = true
-    return evaluate(query, copy?.root ?? state)
+    return query.evaluate(copy?.root ?? state)
   }
 
-  private *check(query: Query<S>, state: S, history: History, isCharged: boolean) {
+  private *check(query: BoundQuery<S>, state: S, history: History, isCharged: boolean) {
     const [copy, copyMs] = yield* timed(this.cleanCopyOf(state))
     let outcome: { result: string } | { error: unknown }
     try {
-      outcome = { result: evaluate(query, copy.root) }
+      outcome = { result: query.evaluate(copy.root) }
     } catch (error) {
       outcome = { error }
     }
@@ -159,6 +172,14 @@ export class Queries<S> {
     known.set(source, history)
     if (known.size > MAX_KNOWN_QUERIES) known.delete(known.keys().next().value as string)
     return history
+  }
+}
+
+function bind<S>(query: Query<S>): BoundQuery<S> {
+  const caller = new AsyncResource('RaftQuery')
+  return {
+    source: String(query),
+    evaluate: (state) => caller.runInAsyncScope(() => evaluate(query, state)),
   }
 }
 

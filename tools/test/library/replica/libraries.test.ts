@@ -1,5 +1,6 @@
 // @module-tag slow
 /** Real libraries must give the same result under the guards as on the bare state. */
+import { AsyncLocalStorage } from 'node:async_hooks'
 import { inspect } from 'node:util'
 import dayjs from 'dayjs'
 import fc from 'fast-check'
@@ -104,3 +105,31 @@ test.each(Object.entries(USES))(
     await fc.assert(property, seeded(15))
   },
 )
+
+test('AsyncLocalStorage: each caller gets the same result as on the bare state', async () => {
+  useTickingClock()
+  const request = new AsyncLocalStorage<string | undefined>()
+  const myOrder = (s: Shop) => [request.getStore(), s.byId.get(`${request.getStore()}`)]
+  const call = fc.record({
+    user: fc.constantFrom('o0', 'o1', 'o2', undefined),
+    hasCommand: fc.boolean(),
+  })
+  const calls = fc.array(call, { minLength: 2, maxLength: 8 })
+  const property = fc.asyncProperty(shops, calls, async (shop, calls) => {
+    const { read, command, rest } = hostQueries(shop, true)
+    const expected = calls.map(({ user }) => request.run(user, myOrder, shop))
+    let runs = 0
+    const results = calls.map(({ user, hasCommand }) => {
+      if (hasCommand) command()
+      const result = request.run(user, read, (s) => ++runs && myOrder(s))
+      // This uses up the queue's slice.
+      rest()
+      return result
+    })
+    expect(runs).toBeLessThan(calls.length)
+    expect(show(await Promise.all(results))).toBe(
+      show(decode(encode(expected, 'result'))),
+    )
+  })
+  await fc.assert(property, seeded(15))
+})

@@ -75,7 +75,7 @@ test('watchers that wait for a check share one copy, and a signal ends the wait'
   await watch(query)
   command()
   const controller = new AbortController()
-  const leaving = queries.watch(query, controller.signal)
+  const leaving = queries.watcher(query)(controller.signal)
   const staying = Array.from({ length: 20 }, () => watch(query))
   controller.abort()
   await expect(leaving).rejects.toThrow('abort')

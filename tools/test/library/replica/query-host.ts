@@ -35,7 +35,7 @@ export function hostQueries<S extends object>(state: S, hasWitness = false) {
   return {
     ...{ state, lines, trust, queries },
     read: (query: Query<S>) => queries.read(query).then(decode),
-    watch: (query: Query<S>) => queries.watch(query, signal).then(decode),
+    watch: (query: Query<S>) => queries.watcher(query)(signal).then(decode),
     command(change: (state: S) => unknown = () => {}) {
       change(state)
       events.emit('change')

@@ -1,6 +1,7 @@
 // @module-tag slow
 // @module-tag real-time
 /** Replicas that share this process. */
+import { AsyncLocalStorage } from 'node:async_hooks'
 import { readFileSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
@@ -447,3 +448,46 @@ test.each([
     expect(await (await start(counter, options(id))).submit(1)).toBe(size + 1)
   },
 )
+
+test('no function of the program runs in another caller’s async context', async () => {
+  const context = new AsyncLocalStorage<string>()
+  const whose = () => context.getStore()
+  const [applied, logged] = [new Set<string>(), new Set<string>()]
+  const plan = await planCluster(2)
+  const [first, second] = (await Promise.all(
+    plan.ids.map((id) => {
+      const apply = (state: { count: number }, by: number) => {
+        applied.add(`${id} as ${whose()}`)
+        return counter.apply(state, by)
+      }
+      const log = () => logged.add(`${id} as ${whose()}`)
+      const options = { ...plan.options(id), log }
+      return context.run(`server ${id}`, () => start({ ...counter, apply }, options))
+    }),
+  )) as [Counter, Counter]
+  /** It outlasts the queue's slice, so the work behind it has to wait. */
+  const slowQuery = () => {
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 6)
+    return whose()
+  }
+  await first.submit(1)
+  const watcher = context.run('watcher', () => first.watch((s) => [whose(), s.count]))
+  const results = watcher[Symbol.asyncIterator]()
+  const next = async () => (await context.run('other', () => results.next())).value
+  expect(await next()).toEqual(['watcher', 1])
+  const users = ['a', 'b', 'c', 'd', 'e', 'f']
+  const visits = users.map((user, i) =>
+    context.run(user, async () => {
+      const { read, submit } = i % 2 ? first : second
+      return (await Promise.all([read(slowQuery), submit(1), read(slowQuery)]))[2]
+    }),
+  )
+  expect(await Promise.all([...visits, first.read(whose)])).toEqual([
+    ...users,
+    undefined,
+  ])
+  expect((await next())[0]).toBe('watcher')
+  await context.run('operator', () => Promise.all([first.stop(), second.stop()]))
+  for (const seen of [applied, logged])
+    expect([...seen].sort()).toEqual(['0 as server 0', '1 as server 1'])
+})
