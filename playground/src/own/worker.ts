@@ -36,7 +36,9 @@ const BLOCKED_GLOBALS = [
   'webkitRequestFileSystem',
   'webkitRequestFileSystemSync',
 ]
-for (const name of BLOCKED_GLOBALS) disableProperty(scope, name)
+// Some of them are inherited.
+for (let owner: object | null = scope; owner; owner = Object.getPrototypeOf(owner))
+  for (const name of BLOCKED_GLOBALS) disableProperty(owner, name)
 
 // Code evaluated from a string could import from anywhere; code we compile cannot.
 const functionKinds = [() => {}, async () => {}, function* () {}, async function* () {}]
@@ -58,14 +60,7 @@ scope.onmessage = ({ data }) => {
 }
 reply({ kind: 'works' } satisfies WorkerReply)
 
-/** Walks the prototype chain too, since some of these properties are inherited. */
 function disableProperty(owner: object, name: string): void {
-  for (
-    let target: object | null = owner;
-    target !== null;
-    target = Object.getPrototypeOf(target)
-  ) {
-    if (!Object.hasOwn(target, name)) continue
-    Object.defineProperty(target, name, { value: undefined, writable: false })
-  }
+  if (Object.hasOwn(owner, name))
+    Object.defineProperty(owner, name, { value: undefined, writable: false })
 }

@@ -17,6 +17,7 @@ import './suites/playground-controls.ts'
 import './suites/playground-links.ts'
 import './suites/playground-bugs.ts'
 import './suites/playground-editor.ts'
+import './suites/playground-parity.ts'
 import './suites/playground-sandbox.ts'
 
 beforeAll(startSite, BUILD_TIMEOUT_MS)
