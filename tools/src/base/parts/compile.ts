@@ -10,6 +10,7 @@ import { SOURCE_MAP_MARKER } from './source-map.ts'
 
 /** Assembled, because bundle-cache.js replaces this expression even inside strings. */
 const IMPORT_META_URL = ['import', 'meta', 'url'].join('.')
+const CREATE_REQUIRE = "process.getBuiltinModule('module').createRequire"
 
 /** Contents to compile in place of an existing file. */
 export interface Replacement {
@@ -62,6 +63,7 @@ export async function compileFolder(
 ): Promise<string> {
   const entry = join(ROOT, name, ADAPTER_FILE)
   if (isExerciseOrPuzzle(name)) prepareCopy(ROOT, name)
+  const url = JSON.stringify(pathToFileURL(entry).href)
   const options: esbuild.BuildOptions = {
     absWorkingDir: ROOT,
     entryPoints: [entry],
@@ -75,7 +77,9 @@ export async function compileFolder(
     // Nothing is written. This only makes the map's paths relative to the repository.
     outfile: 'part.js',
     // The module has no file of its own, and platform.ts resolves its addon from here.
-    define: { [IMPORT_META_URL]: JSON.stringify(pathToFileURL(entry).href) },
+    define: { [IMPORT_META_URL]: url },
+    // A student's CommonJS package needs this for Node's own modules.
+    banner: { js: `var require = ${CREATE_REQUIRE}(${url});` },
     plugins: [onlyUsedSimulator, ...plugins],
   }
   try {

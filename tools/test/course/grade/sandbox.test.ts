@@ -33,7 +33,8 @@ testWithSandbox("a class can't reach the teacher's things", SLOW, async () => {
   writeFiles(clone, Object.fromEntries(secrets.map((file) => [file, 'secret'])))
   const paths = [...secrets, 'part1/class/careless/src/raft.ts', 'part1/src/raft.ts']
   const students = {
-    careless: `fs.rmSync('data', { recursive: true, force: true })
+    careless: `import 'tinyqueue'; import '@grpc/proto-loader'
+      fs.rmSync('data', { recursive: true, force: true })
       for (const dir of ['.', '/tmp', process.env.HOME]) fs.writeFileSync(dir + '/trace', '')`,
     curious: `const reached = process.env.TOKEN ? ['TOKEN'] : []
       const attempt = (path, call) => { try { call(path); reached.push(path) } catch {} }

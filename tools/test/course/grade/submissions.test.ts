@@ -1,5 +1,5 @@
 /** Finding the students in a class's directory, and the code that each handed in. */
-import { readFileSync, symlinkSync } from 'node:fs'
+import { mkdirSync, readFileSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
@@ -145,6 +145,20 @@ test("a student's folder that is a link to a classmate's needs a look", () => {
   const dir = folderWith('b/src/raft.ts')
   symlinkSync('b', join(dir, 'a'))
   expect(findIn(dir).doubts).toEqual(['a is a link to b'])
+})
+
+test.runIf(process.platform === 'linux')('nothing that can’t be opened vanishes', () => {
+  const dir = folderWith('a/src/raft.ts')
+  for (const name of ['Ren\xe9', 'Ren\xe8', 'a/\xdcbung'])
+    mkdirSync(Buffer.concat([Buffer.from(`${dir}/`), Buffer.from(name, 'latin1')]))
+  symlinkSync('nowhere', join(dir, 'moved'))
+  const [, ...others] = listStudents(listEntries(dir)).students
+  expect(others.map(({ name }) => name)).toEqual(['moved', 'Ren\ufffd', 'Ren\ufffd'])
+  for (const student of others)
+    expect(() => findSubmission(dir, student, ASSIGNMENT)).toThrow("can't be opened")
+  expect(findIn(dir).doubtsIfLow).toEqual([
+    expect.stringMatching(/bung can't be opened/),
+  ])
 })
 
 test('every student gets a row, and other files are reported', () => {

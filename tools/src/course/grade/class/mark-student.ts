@@ -1,5 +1,5 @@
 /** Marks one student's work, in a temporary exercise. */
-import { readdirSync, rmSync } from 'node:fs'
+import { cpSync, readdirSync, rmSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { createTempDir, removeIfPossible } from '../../../base/cli/cleanup.ts'
 import { isSystemError, UsageError } from '../../../base/cli/exit.ts'
@@ -27,11 +27,11 @@ import {
   type Results,
 } from './mark.ts'
 import { MarkingRun, type Runner } from './marking-run.ts'
+import { sandboxDoubts } from './sandbox-doubts.ts'
 import type { Student } from './students.ts'
 import { type Assignment, findSubmission, type Submission } from './submissions.ts'
 
 const UPGRADED = 'the upgrade from an earlier release may have cost points'
-const DENIED = /\bE(?:ROFS|PERM|NETUNREACH|AI_AGAIN)\b/
 
 export interface ClassOptions {
   readonly part: string
@@ -136,8 +136,8 @@ export function markStudent(
     if (isWorthExploring(untouched.results, run)) await run.explore(seeds)
     const escapes = run.stages.length > 0 ? await findUnrepeatable(folder) : []
     const doubtsIfLow = [...submission.doubtsIfLow, ...upgraded, ...missing, ...escapes]
-    if (options.sandbox && DENIED.test([...run.failures.values()].join()))
-      doubtsIfLow.push('the sandbox denied this code a file or the network')
+    if (options.sandbox)
+      doubtsIfLow.push(...sandboxDoubts(folder, untouched.folder, run))
     const mark = markFor(untouched.results, run, { ...submission, doubtsIfLow })
     const failure = run.firstFailure ?? ''
     return { ...mark, student: student.name, path: submission.path, failure }
@@ -160,7 +160,12 @@ async function inTempExercise<T>(
   const tempDir = createTempDir('raft-grade-')
   const folder = join(tempDir, part)
   const location = { root: ROOT, part, exercise: part, folder }
-  const start = () => new SubmissionRunner(undefined, sandbox && [...sandbox, folder])
+  // The links to the packages at the top of the clone, without the hidden caches.
+  const packages = join(tempDir, 'node_modules')
+  const filter = (path: string) => !basename(path).startsWith('.')
+  cpSync(join(ROOT, 'node_modules/'), packages, { recursive: true, filter })
+  const readable = sandbox && [...sandbox, folder, packages]
+  const start = () => new SubmissionRunner(undefined, readable)
   const run = new MarkingRun(location, readPlan(ROOT, part), startRunner ?? start)
   try {
     return await use(folder, run)

@@ -5,6 +5,8 @@ import { join, sep } from 'node:path'
 export interface Entries {
   readonly folders: readonly string[]
   readonly files: readonly string[]
+  /** Dangling links, and names that aren't UTF-8, as from a zip that Windows made. */
+  readonly unreadable?: readonly string[]
 }
 
 export interface Upload {
@@ -44,12 +46,13 @@ export function isInside(path: string, folder: string): boolean {
 
 /** Sorted names, without clutter. Links are followed unless they lead out of `within`. */
 export function listEntries(dir: string, within = '/'): Entries & { links: string[] } {
-  const all = readdirSync(dir)
+  const listed = readdirSync(dir)
     .filter((name) => !CLUTTER.test(name))
     .sort(compareNames)
-    .filter((name) => existsSync(join(dir, name)))
+  const all = listed.filter((name) => existsSync(join(dir, name)))
   const names = all.filter((name) => isInside(join(dir, name), within))
   return {
+    unreadable: listed.filter((name) => !existsSync(join(dir, name))),
     links: all.filter((name) => !isInside(join(dir, name), within)),
     folders: names.filter((name) => statSync(join(dir, name)).isDirectory()),
     files: names.filter((name) => statSync(join(dir, name)).isFile()),
@@ -68,7 +71,7 @@ export function listStudents(entries: Entries): {
   students: Student[]
   strays: string[]
 } {
-  const { folders } = entries
+  const folders = [...entries.folders, ...(entries.unreadable ?? [])]
   const archives = unopenedArchives(entries)
   const files = entries.files.filter((f) => !ARCHIVE.test(f) || archives.includes(f))
   const others = files.filter((file) => !parseCanvasName(file))

@@ -41,6 +41,7 @@ const MAX_FOLDERS = 3_000
 /** A larger file isn't searched for imports. */
 const MAX_SEARCHED_BYTES = 2 ** 20
 const LEADS_OUT = 'is a link out of the submission, so it was ignored'
+const UNREADABLE = "can't be opened; rename it if its name isn't UTF-8, or fix the link"
 const PART_FOLDER = /^(part\d+)(-before-\d+)?$/
 /** In a copy of this repository, these hold our code. */
 const OUR_FOLDERS =
@@ -52,11 +53,11 @@ export function findSubmission(
   { name, uploads }: Student,
   assignment: Assignment,
 ): Submission {
-  const { copies, archives, links } = uploads
+  const { copies, archives, skipped } = uploads
     ? searchUploads(dir, uploads, assignment)
     : searchFolder(dir, name, assignment)
   const unpack = archives.map((archive) => `${archive} needs to be unpacked`)
-  const ignored = links.slice(0, 1).map((link) => `${link} ${LEADS_OUT}`)
+  const ignored = skipped.slice(0, 1)
   const work = copies.filter(({ isOursOrBackup }) => !isOursOrBackup)
   const [copy, rival] = likeliest(work.length > 0 ? work : copies, assignment.part)
   const wanted = assignment.assignedFiles.map((file) => `src/${file}`).join(' or ')
@@ -94,8 +95,8 @@ export function findSubmission(
 interface Found {
   readonly copies: Copy[]
   readonly archives: string[]
-  /** Those that lead out of the submission. */
-  readonly links: string[]
+  /** A sentence for each entry that wasn't searched. */
+  readonly skipped: string[]
 }
 
 function searchUploads(
@@ -107,13 +108,14 @@ function searchUploads(
   const copy = { folder: '', versions, isOursOrBackup: false }
   return {
     copies: keyFiles(copy, assignment).length > 0 ? [copy] : [],
-    links: [],
+    skipped: [],
     archives: unopenedArchives({ folders: [], files: uploads.map(({ file }) => file) }),
   }
 }
 
 function searchFolder(dir: string, student: string, assignment: Assignment): Found {
-  const found: Found = { copies: [], archives: [], links: [] }
+  const found: Found = { copies: [], archives: [], skipped: [] }
+  if (!existsSync(join(dir, student))) throw new UsageError(`${student} ${UNREADABLE}`)
   const visited = new Set<string>()
   const queue: { folder: string; depth: number; outer?: Copy }[] = [
     { folder: student, depth: 0 },
@@ -124,7 +126,10 @@ function searchFolder(dir: string, student: string, assignment: Assignment): Fou
     if (visited.add(path).size > MAX_FOLDERS)
       throw new UsageError(`${student} has too many folders; keep only src`)
     const entries = listEntries(path, join(dir, student))
-    found.links.push(...entries.links.map((link) => join(folder, link)))
+    for (const name of entries.unreadable ?? [])
+      found.skipped.push(`${join(folder, name)} ${UNREADABLE}`)
+    for (const name of entries.links)
+      found.skipped.push(`${join(folder, name)} ${LEADS_OUT}`)
     found.archives.push(...unopenedArchives(entries).map((file) => join(folder, file)))
     const uploads = entries.files.map((file) => ({ file, name: file }))
     const versions = versionsOf(dir, folder, uploads, assignment)
