@@ -21,7 +21,7 @@ export type Credentials = Pick<SecureContextOptions, 'ca' | 'cert' | 'key'>
 /** How long the leader may stay silent. */
 const TIMEOUT_MS = 30_000
 /** `Origin` is left out, so a request is never proxied twice. */
-const REQUEST_HEADERS = /^(content-type|if-match|if-none-match|idempotency-key)$/
+const REQUEST_HEADERS = /^(content-type|if-match|if-none-match|idempotency-key|prefer)$/
 const HOP_BY_HOP_PATTERN = /^(connection|keep-alive|transfer-encoding)$/
 
 /** Follows the app's redirects for pages. Check origin and identity before this runs. */
