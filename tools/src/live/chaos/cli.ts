@@ -10,7 +10,7 @@ import { printError } from '../../base/cli/terminal/print.ts'
 import { Namespaces } from '../processes/namespaces.ts'
 import { checkPorts, parsePort } from '../processes/port-options.ts'
 import { findServerProgram, programWithBug } from '../processes/program.ts'
-import { parseTimeoutRange } from '../processes/timeout-option.ts'
+import { electionTimeoutOption } from '../processes/timeout-option.ts'
 import {
   namespaceTempDir,
   rerunInNamespaces,
@@ -70,11 +70,7 @@ async function main(): Promise<number> {
     .option('--seed <n>', 'seed for the faults and the operations', integerOption(0), 1)
     .option('--servers <n>', 'number of servers', integerOption(1), 3)
     .option('--clients <n>', 'number of concurrent clients', integerOption(1), 6)
-    .option(
-      '--election-timeout <min-max>',
-      'in ms; raise it on a busy machine',
-      parseTimeoutRange,
-    )
+    .addOption(electionTimeoutOption())
     .addOption(
       new Option('--network <kind>', 'how the servers are connected')
         .choices(['namespaces', 'relays'])

@@ -17,6 +17,7 @@ import { unbroken } from '../../base/cli/terminal/wrap.ts'
 import { pluralize } from '../../base/testlog/plural.ts'
 import { checkPorts, type PortOptions, parsePort } from '../processes/port-options.ts'
 import { findServerProgram } from '../processes/program.ts'
+import { electionTimeoutOption } from '../processes/timeout-option.ts'
 import type { MembershipView } from './membership.ts'
 import {
   ClusterMonitor,
@@ -30,6 +31,7 @@ interface Options extends PortOptions {
   readonly part?: string
   readonly servers: number
   readonly data?: string
+  readonly electionTimeout?: string
   readonly chaos: boolean
   readonly seed: number
   readonly open: boolean
@@ -77,6 +79,7 @@ async function main(): Promise<number> {
     .option('--raft-port <port>', 'Raft port of server 0; server N adds N', parsePort)
     .option('--http-port <port>', 'HTTP port of server 0; server N adds N', parsePort)
     .option('--page-port <port>', 'port of the page (default: any free one)', parsePort)
+    .addOption(electionTimeoutOption())
     .option('--chaos', 'inject random faults while clients run', false)
     .option('--seed <n>', 'seed for --chaos', integerOption(0), 1)
     .option('--no-open', 'do not open the page in a browser')
@@ -99,6 +102,7 @@ async function main(): Promise<number> {
     saveDir,
     seed: options.seed,
     ports: options,
+    electionTimeout: options.electionTimeout,
     onNotice: options.json ? printJson : printText,
   })
   const web = await startClusterWeb(monitor, saveDir, options.pagePort).catch(

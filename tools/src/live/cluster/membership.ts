@@ -2,7 +2,9 @@
 import { latestReport } from '../processes/quorum.ts'
 import type { ServerStatus } from '../processes/server-state.ts'
 
-export type MembershipState = 'member' | 'learns' | 'no member yet' | 'removed'
+/** A server is `leaving` until its removal is known to have committed. */
+export type MembershipState =
+  'member' | 'learns' | 'no member yet' | 'leaving' | 'removed'
 
 /** The configuration according to one server's log. */
 export interface MembershipView {
@@ -31,5 +33,5 @@ export function latestMembership(
 export function membershipState(view: MembershipView, id: number): MembershipState {
   if (view.members.includes(id)) return 'member'
   if (view.learner === id) return 'learns'
-  return view.removed.includes(id) ? 'removed' : 'no member yet'
+  return view.removed.includes(id) ? 'leaving' : 'no member yet'
 }

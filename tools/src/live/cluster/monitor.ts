@@ -50,6 +50,7 @@ export interface MonitorOptions {
   readonly saveDir: string
   readonly seed: number
   readonly ports?: PortOptions
+  readonly electionTimeout?: string | undefined
   readonly onNotice: (notice: ClusterNotice) => void
 }
 
@@ -92,7 +93,7 @@ export class ClusterMonitor {
   foundViolation = false
 
   static async start(options: MonitorOptions): Promise<ClusterMonitor> {
-    const { program, servers, folder, ports = {}, onNotice } = options
+    const { program, servers, folder, ports = {}, electionTimeout, onNotice } = options
     const clients = await loadClients(program)
     mkdirSync(folder, { recursive: true })
     const window = new LogWindow(program.part, 0, WINDOW_EVENTS)
@@ -104,6 +105,7 @@ export class ClusterMonitor {
       folder,
       useDefaultPorts: true,
       ports,
+      ...(electionTimeout && { serveArgs: ['--election-timeout', electionTimeout] }),
       persistAddresses: clients.hasMembers,
       onLine: ({ event, bytes }) => {
         window.add(event, bytes)
@@ -190,7 +192,11 @@ export class ClusterMonitor {
     if (cluster.quorum(statuses).leader)
       bounds.ceiling = Math.max(...statuses.map(({ log }) => log.last))
     const { outcome, ms } = report
-    const response = { outcome, ms, text: describeResult(report) }
+    // After many attempts, the client's reason is only what the last server said.
+    const hasGivenUp = outcome !== 'done' && ms > CONSOLE_TIMEOUT_MS / 2
+    const isLeaderless = hasGivenUp && (await cluster.admin.leader()) === null
+    const text = isLeaderless ? 'no leader has a quorum' : describeResult(report)
+    const response = { outcome, ms, text }
     const { op, key } = operation
     this.options.onNotice({ event: 'told', op, key, ...response })
     return response
@@ -244,6 +250,7 @@ export class ClusterMonitor {
   private serverView(id: number): ServerView {
     const { cluster } = this
     const outgoing = cluster.links.filter(({ from }) => from === id)
+    const standing = this.membership && membershipState(this.membership, id)
     const idOf = (link: { to: number }) => link.to
     return {
       id,
@@ -252,7 +259,7 @@ export class ClusterMonitor {
       processState: cluster.processState(id),
       ending: cluster.lastExit(id),
       isBlocked: cluster.faults.isBlocked(id),
-      standing: this.membership && membershipState(this.membership, id),
+      standing: cluster.addressBook.removed.has(id) ? 'removed' : standing,
       cutTo: outgoing.filter((link) => cluster.network.isCut(link)).map(idOf),
       slowTo: outgoing.filter((link) => cluster.network.delayMs(link) > 0).map(idOf),
       status: this.currentStatus(id),

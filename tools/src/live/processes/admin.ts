@@ -9,6 +9,9 @@ const POLL_MS = 50
 const CHANGE_TIMEOUT_MS = 6_000
 const START_TIMEOUT_MS = 120_000
 
+/** Why a request failed, or why its outcome is unknown. Null if it succeeded. */
+export type Problem = string | { readonly unknown: string } | null
+
 export class ClusterAdmin {
   private readonly cluster: ClusterHandle
 
@@ -55,8 +58,8 @@ export class ClusterAdmin {
     this.cluster.logFault(`snapshot server ${id}`, { kind: 'snapshot', peer: id })
   }
 
-  /** Asks the leader to remove a server. @returns an error message, or null. */
-  async remove(id: number): Promise<string | null> {
+  /** Asks the leader to remove a server. */
+  async remove(id: number): Promise<Problem> {
     const wasMember = (await this.members())?.includes(id)
     const error = await this.sendToLeader({ method: 'DELETE', path: `/members/${id}` })
     if (error !== null) return error
@@ -66,8 +69,7 @@ export class ClusterAdmin {
     return null
   }
 
-  /** @returns an error message, or null. */
-  async transferLeadership(to: number): Promise<string | null> {
+  async transferLeadership(to: number): Promise<Problem> {
     if ((await this.leader()) === to) return null
     const request = { method: 'POST', path: '/transfer', body: { to } } as const
     const error = await this.sendToLeader(request)
@@ -76,12 +78,13 @@ export class ClusterAdmin {
     return error
   }
 
-  private async sendToLeader(request: AdminRequest): Promise<string | null> {
+  private async sendToLeader(request: AdminRequest): Promise<Problem> {
     const leader = await this.leader()
     if (leader === null) return 'there is no leader'
     const address = this.cluster.address(leader)
     const response = await sendRequest(address, request, CHANGE_TIMEOUT_MS)
-    if (!response) return `server ${leader} is not responding`
+    if (!response || response.statusCode === 504)
+      return { unknown: `server ${leader} could not confirm it` }
     if (response.statusCode === 200) return null
     return (JSON.parse(response.text) as { error: string }).error
   }

@@ -60,7 +60,7 @@ export class Cluster implements ClusterHandle {
   readonly bugs = new Map<number | null, string>()
   /** Holds a function to call if the work in progress logs a fault. */
   readonly onFault = new AsyncLocalStorage<() => void>()
-  private readonly addressBook: AddressBook
+  readonly addressBook: AddressBook
   private readonly options: ClusterOptions
   private readonly incarnations = new Map<number, Incarnation>()
   private readonly processStates = new Map<number, ProcessState>()

@@ -1,4 +1,9 @@
-import { InvalidArgumentError } from 'commander'
+import { InvalidArgumentError, Option } from 'commander'
+
+export function electionTimeoutOption(): Option {
+  const help = 'in ms; raise it on a busy machine'
+  return new Option('--election-timeout <min-max>', help).argParser(parseTimeoutRange)
+}
 
 /** Checks an --election-timeout that is passed through to the servers. */
 export function parseTimeoutRange(text: string): string {

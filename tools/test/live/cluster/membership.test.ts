@@ -55,8 +55,8 @@ test('returns null for a part with fixed membership', () => {
   expect(latestMembership([fixedMembership])).toBeNull()
 })
 
-test('distinguishes members, learners, removed and joining servers', () => {
+test('distinguishes members, learners, leaving and joining servers', () => {
   const view = { members: [1, 2], learner: 3, removed: [0] }
   const states = [0, 1, 3, 4].map((id) => membershipState(view, id))
-  expect(states).toEqual(['removed', 'member', 'learns', 'no member yet'])
+  expect(states).toEqual(['leaving', 'member', 'learns', 'no member yet'])
 })

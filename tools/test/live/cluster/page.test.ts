@@ -233,8 +233,9 @@ pageTest(
       sendUntilDone(page, { op: 'get', key: 'color', serverId })
     await put('blue', first)
 
-    await page.getByRole('button', { name: 'Add a server' }).click()
+    await page.getByRole('button', { name: 'Add a server' }).dblclick()
     await expect.poll(() => membershipLabel(page, 3), LONG_WAIT).toBe('member')
+    expect(events.filter(({ event }) => event === 'added')).toHaveLength(1)
     // The new server gets a column partway through the timeline.
     const column = page.getByRole('columnheader', { name: 'Server 3' })
     await expect.poll(() => column.count(), LONG_WAIT).toBeGreaterThan(0)
@@ -299,11 +300,35 @@ pageTest(
     }
 
     expect(await seriousAccessibilityProblems(page)).toEqual([])
-    // Rejected actions (409) are expected and aren't page errors.
-    expect(errors.filter((text) => !text.includes('409'))).toEqual([])
+    // Actions that are rejected or unconfirmed aren't page errors.
+    expect(errors.filter((text) => !/409|504/.test(text))).toEqual([])
     await page.close()
   },
 )
+
+pageTest('a removal without a quorum is pending until it commits', async () => {
+  // For this long, the leader still counts on a paused follower, and accepts the change.
+  const { page, ready } = await openCluster('--election-timeout', '1000-2000')
+  const leader = await waitForLeader(page)
+  const [paused, leaving] = [(leader + 1) % 3, (leader + 2) % 3]
+  await sendUntilDone(page, { op: 'put', key: 'a', value: '1', serverId: leader })
+  await expect
+    .poll(async () => {
+      const response = await fetch(`http://${ready.servers[leader]?.address}/status`)
+      const status = Object(await response.json())
+      return status.unstarted.length === 0 && status.commitIndex === status.log.last
+    }, LONG_WAIT)
+    .toBe(true)
+  await press(page, paused, 'Pause')
+  await press(page, leaving, 'Remove')
+  const response = await sendOnce(page, { op: 'get', key: 'a', serverId: leaving })
+  expect(response).toContain('no leader has a quorum')
+  await page.getByText('The action may still take effect').waitFor(LONG_WAIT)
+  expect(await membershipLabel(page, leaving)).toBe('removal pending')
+  await press(page, paused, 'Resume')
+  await expect.poll(() => membershipLabel(page, leaving), LONG_WAIT).toBe('removed')
+  await page.close()
+})
 
 pageTest('a part with fixed membership has no membership controls', async () => {
   const { page, ready } = await openCluster('--part', 'part6', '--servers', '1')
@@ -341,6 +366,9 @@ pageTest('cuts a link one way, then saves the run and opens it', async () => {
     .toBe(true)
   await sendUntilDone(page, { op: 'put', key: 'a', value: '1', serverId: id })
   await page.getByRole('button', { name: 'Save' }).click()
+  await page.getByRole('link', { name: 'history' }).waitFor(LONG_WAIT)
+  // The links outlast the next action.
+  await page.getByRole('button', { name: 'Heal all' }).click()
   const [timeline, history] = await Promise.all(
     ['timeline', 'history'].map((name) =>
       page.locator('.said').getByRole('link', { name }).getAttribute('href', LONG_WAIT),
