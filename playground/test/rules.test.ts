@@ -41,6 +41,8 @@ function runOf(part: number, servers: number, ...actions: string[]): Recording {
 const RECORDINGS = [
   // Two candidates compete in one term, and one wins.
   runOf(1, 5, '100,timeout,0;104,timeout,1'),
+  // A deposed leader's heartbeat is rejected.
+  runOf(1, 3, '0,timeout,0;200,disconnect,0;250,timeout,1;500,cut,0,1;500,reconnect,0'),
   // Covers all three client outcomes: done, not done and unknown.
   runOf(
     4,
@@ -207,6 +209,15 @@ testEachPart('only real term increases are explained as such', async (part) => {
   }
 })
 
+test('no explanation in part 1 cites a log', async () => {
+  const part = loadedPart(1)
+  const events = (await traceEvents(part)).map(({ event }) => event)
+  for (const field of ['success', 'voteGranted'])
+    expect(events.some(({ rpc }) => rpc?.args[field] === false)).toBe(true)
+  for (const text of new Set(events.map((event) => explain(event, part).text)))
+    expect(text).not.toMatch(/(?<!without (a )?)\b(log|entry|entries)\b/i)
+})
+
 test('every rule fires, and only for the expected kinds of event', {
   tags: 'slow',
 }, async () => {
@@ -231,6 +242,7 @@ test('every rule fires, and only for the expected kinds of event', {
     vote: 'vote',
     grant: 'send RequestVote reply',
     deny: 'send RequestVote reply',
+    denyWithoutLog: 'send RequestVote reply',
     countVotes: 'receive RequestVote reply',
     requestPreVote: 'send PreVote request',
     hearPreVote: 'receive PreVote request',
@@ -248,6 +260,7 @@ test('every rule fires, and only for the expected kinds of event', {
     hearLeader: 'receive AppendEntries request, send AppendEntries reply',
     acceptEntries: 'send AppendEntries reply',
     rejectEntries: 'send AppendEntries reply',
+    rejectHeartbeat: 'send AppendEntries reply',
     hearFollower: 'receive AppendEntries reply',
     progress: 'progress',
     hearHeartbeatReply: 'receive AppendEntries reply',

@@ -17,6 +17,7 @@ const RULE_ANCHORS: Readonly<Record<RuleName, CodeAnchor | null>> = {
   vote: { symbol: 'requestVote', line: 'this.votedFor = ' },
   grant: { symbol: 'requestVote', line: 'return { term:' },
   deny: { symbol: 'requestVote', line: '=== this.currentTerm' },
+  denyWithoutLog: { symbol: 'requestVote', line: '=== this.currentTerm' },
   countVotes: { symbol: 'onVoteReply', line: 'this.countVotes(' },
   requestPreVote: { symbol: 'askForVotes', line: 'this.onVoteReply(' },
   hearPreVote: { symbol: 'preVote', line: 'this.heardLeaderRecently()' },
@@ -42,6 +43,7 @@ const RULE_ANCHORS: Readonly<Record<RuleName, CodeAnchor | null>> = {
   },
   acceptEntries: { symbol: 'appendEntries', line: 'success: true' },
   rejectEntries: { symbol: 'appendEntries', line: 'success: false' },
+  rejectHeartbeat: { symbol: 'appendEntries', line: 'success: false' },
   hearFollower: { symbol: 'onAppendReply', line: '.entries.length' },
   progress: { symbol: 'noteProgress', line: 'this.matchIndex.set(' },
   hearHeartbeatReply: {

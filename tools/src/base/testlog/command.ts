@@ -96,9 +96,13 @@ export function operationIn(
  * @param change the membership change in an entry that has no command.
  */
 export function readableMessage(
-  { event, msg, command }: Pick<TestLogLine, 'event' | 'msg' | 'command'>,
+  line: Pick<TestLogLine, 'event' | 'msg' | 'command' | 'entries'>,
   change?: string | null,
 ): string {
+  const { event, msg, command, entries } = line
+  // A bug can call `replaceFrom` with no entries, which then names the log's last one.
+  if (event === 'append' && entries?.length === 0)
+    return msg.replace(/^appends entry \d+$/, 'appends nothing')
   if (event === 'persist') return msg.replace(/ and its vote$/, '')
   if (event === 'progress') return msg.replace(/^peer (\d+): (.*)/, 'sets $2 for $1')
   if (event === 'note' && command === undefined)

@@ -59,6 +59,11 @@ const RULES = {
     text: 'The vote counts only in this term.',
     paper: 'Figure 2, RequestVote RPC',
   },
+  denyWithoutLog: {
+    title: 'Reply: vote denied',
+    text: 'A server votes for at most one candidate per term, and never in a past term.',
+    paper: 'Figure 2, RequestVote RPC, receiver 1 and 2; section 5.2',
+  },
   deny: {
     title: 'Reply: vote denied',
     text:
@@ -176,6 +181,11 @@ const RULES = {
       'the leader’s up to the preceding entry, and through any that the request ' +
       'carries.',
     paper: 'Figure 2, AppendEntries RPC, receiver; section 5.3',
+  },
+  rejectHeartbeat: {
+    title: 'The follower rejects',
+    text: 'A server rejects AppendEntries if the sender’s term is stale.',
+    paper: 'Figure 2, AppendEntries RPC, receiver 1; section 5.1',
   },
   rejectEntries: {
     title: 'The follower rejects',

@@ -172,5 +172,7 @@ function ruleForMessage(
   if (rule === 'rejectEntries' && success === true)
     return hasLog ? 'acceptEntries' : 'hearLeader'
   if (rule === 'hearFollower' && !hasLog) return 'hearHeartbeatReply'
+  if (rule === 'rejectEntries' && !hasLog) return 'rejectHeartbeat'
+  if (rule === 'deny' && !hasLog) return 'denyWithoutLog'
   return rule ?? ruleForService(rpc)
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { describeCommand } from '../../../src/base/testlog/command.ts'
+import { describeCommand, readableMessage } from '../../../src/base/testlog/command.ts'
 
 test.each([
   [{ key: 'x', value: '1', op: 'put' }, 'put x "1"'],
@@ -12,4 +12,13 @@ test.each([
   [{ op: 'txn', if: { key: 'x', version: 3 } }, 'txn if {"key":"x","version":3}'],
 ])('%j is described as %s', (command, text) => {
   expect(describeCommand(JSON.stringify(command))).toBe(text)
+})
+
+test.each([
+  [[], 'appends nothing'],
+  [[{ index: 3, term: 1, command: 'a' }], 'appends entry 3'],
+  [undefined, 'appends entry 3'],
+])('an append of %j reads “%s”', (entries, text) => {
+  const line = { event: 'append', msg: 'appends entry 3', ...(entries && { entries }) }
+  expect(readableMessage(line)).toBe(text)
 })
