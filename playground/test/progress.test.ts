@@ -1,4 +1,4 @@
-/** The marks on the logs come from the leader's trace, so they must not lag behind it. */
+/** The marks on the logs must not lag behind the leader. */
 import { expect } from 'vitest'
 import { PlaygroundSimulation } from '../src/sim/simulation/simulation.ts'
 import { testEachPart } from './each-part.ts'

@@ -120,6 +120,13 @@ function checkStatus(state: TrueState, context: string): void {
     else if (run.members.includes(id) && configurations.at(-1)?.includes(id))
       expect(label, context).not.toMatch(/member|learner/)
   }
+  if (run.leader !== null) {
+    const server = Object(run.server(run.leader))
+    const { nextIndex = [], matchIndex = [] } = server.consensus ?? server
+    const { progress } = run.condition(run.leader)
+    expect(progress?.nextIndex ?? {}, context).toEqual(Object.fromEntries(nextIndex))
+    expect(progress?.matchIndex ?? {}, context).toEqual(Object.fromEntries(matchIndex))
+  }
   checkWaitingChanges(state, context)
 }
 

@@ -185,7 +185,7 @@ export class PlaygroundSimulation {
       isConnected: this.simulation.network.isConnected(id),
       electionTimer: this.serverClocks.get(id)?.electionTimer ?? null,
       votes: votes.filter((voter) => members.includes(voter)),
-      progress: role === 'Leader' ? (this.recorder.lastStates.get(id) ?? null) : null,
+      progress: role === 'Leader' ? this.progressAt(id) : null,
       skipped: this.stateMachines.skipReasons(id),
     }
   }
@@ -304,6 +304,17 @@ export class PlaygroundSimulation {
 
   private machine(id: number): Machine {
     return this.simulation.machine(id)
+  }
+
+  /** Not from the leader's trace, which doesn't say when it forgets a server. */
+  private progressAt(leader: number): ServerCondition['progress'] {
+    const server = this.simulation.server(leader)
+    const raft = Object(this.part.adapter.consensus?.(server) ?? server)
+    const traced = this.recorder.lastStates.get(leader)
+    // Edited code may keep them in something other than a Map.
+    const read = (name: 'nextIndex' | 'matchIndex') =>
+      raft[name] instanceof Map ? Object.fromEntries(raft[name]) : traced?.[name]
+    return { nextIndex: read('nextIndex'), matchIndex: read('matchIndex') }
   }
 
   private healthyLogs(): ServerLog[] {

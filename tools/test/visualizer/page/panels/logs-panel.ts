@@ -17,6 +17,7 @@ export interface PanelRow {
   readonly boxes: readonly Box[]
   /** The indexes that the panel says the server lacks. */
   readonly missing: readonly number[]
+  readonly hasNextIndex: boolean
 }
 
 /** Wide enough for every entry of these tests' logs. */
@@ -75,6 +76,7 @@ function readRow(row: FakeElement): PanelRow {
     id: Number(`${row.elements[0]?.children[0]}`.slice(1)),
     note: `${row.withClass('note')[0]?.children[0]}`.trim(),
     boxes,
+    hasNextIndex: row.withClass('next').length > 0,
     missing: missing.map(({ title }) => Number(/\d+/.exec(title)?.[0])),
   }
 }

@@ -161,3 +161,20 @@ test('a server’s label names its other faults too', async () => {
   )
   expect(row?.note).toBe('isolated, no link to 1, 2, slow link to 1')
 })
+
+test('a server that has left has no nextIndex, whatever the leader last logged', async () => {
+  const membersAt = (server: number, ...members: number[]) => ({
+    event: 'commit',
+    server,
+    state: { members, lastLogIndex: 1, lastLogTerm: 2 },
+  })
+  const progress = { nextIndex: { 1: 2, 2: 2 }, matchIndex: { 1: 1, 2: 1 } }
+  const lines = [
+    ...[0, 1, 2].flatMap((id) => [append(id, 1, 1), membersAt(id, 0, 1, 2)]),
+    { ...leader(0, 2), state: { lastLogIndex: 1, lastLogTerm: 2, ...progress } },
+  ]
+  const pointers = async (...more: object[]) =>
+    (await panelOf(...lines, ...more)).map(({ hasNextIndex }) => hasNextIndex)
+  expect(await pointers()).toEqual([false, true, true])
+  expect(await pointers(membersAt(2, 0, 1))).toEqual([false, true, false])
+})
