@@ -376,7 +376,8 @@ describe('filters', () => {
     const page = await open(eventfulUrl)
     const text = await textOf(page.locator('.count'))
     expect(text).toMatch(/^\d+ of 1,\d+ events · hidden: [\d,]+ heartbeat events/)
-    await page.getByRole('button', { name: 'Show all' }).click()
+    await page.getByRole('button', { name: 'Show all' }).press('Enter')
+    expect(await page.locator('.toolbar :focus').count()).toBe(1)
     expect(await textOf(page.locator('.count'))).toMatch(/^(1,\d+) of \1 events/)
     expect(await page.getByLabel('Hide heartbeats').isChecked()).toBe(false)
   })
@@ -421,6 +422,26 @@ describe('filters', () => {
     expect(await shownCount(page)).toBeGreaterThan(5)
     expect(await textOf(rowsOf(page).first())).toContain('commit 2')
   })
+
+  test.each([[[]], [['becomes']], [['term:1']]])(
+    'Enter waits for a search for a field, after searching for %j',
+    async (earlier) => {
+      const page = await open(`${eventfulUrl}#hb=1`)
+      await page.getByLabel('Search the events').evaluate(
+        (input: HTMLInputElement, texts) => {
+          for (const text of texts) {
+            input.value = text
+            input.dispatchEvent(new Event('input'))
+          }
+          input.dispatchEvent(new KeyboardEvent('keydown', { key: 'Enter' }))
+        },
+        [...earlier, 'leaderCommit:2'],
+      )
+      await page.locator('.hits', { hasText: /[1-9]\d* found/ }).waitFor()
+      expect(await textOf(page.locator('.hits'))).toMatch(/1 of \d+ found/)
+      expect(await textOf(selectedRow(page))).toContain('commit 2')
+    },
+  )
 })
 
 describe('a failed test', () => {

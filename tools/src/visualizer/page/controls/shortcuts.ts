@@ -4,14 +4,13 @@ import {
   type Destination,
   nextEffect,
   nextMark,
-  nextMatch,
   previousCause,
 } from '../view/navigation.ts'
 import type { View } from '../view/view-state.ts'
 import type { KeyCommand } from './keys.ts'
 import type { ToolbarActions } from './toolbar.ts'
 
-interface ShortcutActions extends Omit<ToolbarActions, 'step' | 'go'> {
+interface ShortcutActions extends Omit<ToolbarActions, 'go'> {
   /** Moves the selection by this many visible rows. */
   readonly move: (offset: number) => void
   readonly turnPage: (direction: 1 | -1) => void
@@ -50,8 +49,8 @@ export function shortcuts(view: View, actions: ShortcutActions): KeyCommand[] {
     }),
     command('M', 'go to the cause of this event', () => visit(previousCause(view))),
     command('/', 'search', actions.search),
-    command('n', 'next match', () => visit(nextMatch(view, 1))),
-    command('N', 'previous match', () => visit(nextMatch(view, -1))),
+    command('n', 'next match', () => actions.step(1)),
+    command('N', 'previous match', () => actions.step(-1)),
     command('b', 'show or hide heartbeats', () => {
       actions.setFilters({ hideHeartbeats: !view.filters.hideHeartbeats })
     }),

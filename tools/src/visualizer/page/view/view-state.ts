@@ -36,8 +36,9 @@ export class ViewState {
   layout: RowLayout
   /** The filters as of the last layout. They lag while a search reads the raw lines. */
   shownFilters: Filters = NO_FILTERS
+  /** Resolves once `filtered` reflects the latest filters. */
+  filtering: Promise<void> = Promise.resolve()
   private hasTestLane = true
-  private searchCount = 0
   /** By row, a 1 if its raw line matches a search for a field. */
   private fieldMatches: Uint8Array | null = null
   private readonly onFiltered: () => void
@@ -86,14 +87,17 @@ export class ViewState {
   }
 
   /** Filters the rows, after reading the raw lines if the search names a field. */
-  async refilter(changes: Partial<Filters> = {}): Promise<void> {
+  refilter(changes: Partial<Filters> = {}): Promise<void> {
     this.filters = { ...this.filters, ...changes }
-    this.searchCount += 1
-    const searchId = this.searchCount
-    const query = fieldQuery(this.filters.text)
+    this.filtering = this.search(this.filters)
+    return this.filtering
+  }
+
+  private async search(filters: Filters): Promise<void> {
+    const query = fieldQuery(filters.text)
     const matches = query === null ? null : await this.rawLines.find(query)
     // A newer search has superseded this one.
-    if (searchId !== this.searchCount) return
+    if (filters !== this.filters) return this.filtering
     this.fieldMatches = matches
     this.filterRows()
   }
