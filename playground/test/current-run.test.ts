@@ -61,6 +61,16 @@ test('a bug keeps its lease reads in a new cluster, as its card says', async () 
   expect(state()).toEqual([undefined, false])
 })
 
+test('lease reads outlast their bug, until the part changes', async () => {
+  const bug = GALLERY.find(({ lease }) => lease) as GalleryBug
+  await run.openBug(bug)
+  await run.leaveVariant()
+  await run.openSetup({ ...SETUP, part: bug.part })
+  expect(run.hash).toContain('&lease=yes')
+  await run.openSetup({ ...SETUP, part: bug.part + 1 })
+  expect(run.hash).not.toContain('lease')
+})
+
 test.each(TRANSITIONS)(
   '%s switches to %s only once it loads',
   async (from, to, go, hash) => {

@@ -88,15 +88,13 @@ export class CurrentRun {
     await this.open(recording, bug && variantForBug({ ...bug, lease }), time)
   }
 
-  /** A variant keeps its part and its lease reads. A new part starts with a leader. */
+  /** The same part keeps its variant and lease reads. A new one starts with a leader. */
   async openSetup(setup: ClusterSetup): Promise<void> {
     const { part, lease } = this.playback.recording
     const isNewPart = setup.part !== part
     const variant = isNewPart ? null : this.variant
-    await this.open(
-      { ...setup, ...(variant && lease && { lease }), actions: [] },
-      variant,
-    )
+    const kept = !isNewPart && lease && { lease }
+    await this.open({ ...setup, ...kept, actions: [] }, variant)
     if (isNewPart) await this.playback.runToLeader()
   }
 

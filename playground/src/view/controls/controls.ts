@@ -50,6 +50,7 @@ export class SetupControls {
     max: MAX_SEED,
     step: 1,
   })
+  private readonly leaseNote = h('small', { hidden: true }, 'Lease reads are on')
 
   constructor(actions: ControlActions) {
     this.sceneSelect.append(
@@ -88,6 +89,7 @@ export class SetupControls {
       h('label', {}, h('span', {}, 'Servers'), this.serversSelect),
       h('label', {}, h('span', {}, 'Seed'), this.seedInput),
       newSeedButton,
+      this.leaseNote,
       button('Break it …', actions.chooseBug, {
         title: 'Run a gallery bug beside the original code',
       }),
@@ -99,7 +101,8 @@ export class SetupControls {
     )
   }
 
-  show({ part, servers, seed }: ClusterSetup, scene: string): void {
+  show({ part, servers, seed, lease }: ClusterSetup, scene: string): void {
+    this.leaseNote.hidden = lease === undefined
     this.partSelect.value = String(part)
     this.serversSelect.value = String(servers)
     this.seedInput.value = String(seed)

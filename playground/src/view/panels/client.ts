@@ -93,7 +93,7 @@ export class ClientConsole {
       options.add(h('option', { value: id }, `server ${id}`))
     // Rewinding can undo the addition of a server.
     options.length = simulation.ids.length
-    this.renderHold(simulation.heldResponses)
+    this.renderHold(simulation)
     this.renderRequests(shown.requests)
   }
 
@@ -161,12 +161,14 @@ export class ClientConsole {
     this.act({ do: isHeld ? 'release' : 'hold' })
   }
 
-  private renderHold(heldCount: number | null): void {
+  private renderHold({ heldResponses: heldCount, leader }: Run): void {
     const caption = heldCount === null ? 'Hold back' : `Release ${heldCount}`
     const suffix = heldCount === null ? ' the leader’s responses' : ' responses'
     setText(this.holdResponsesButton, caption)
     this.holdResponsesButton.setAttribute('aria-label', caption + suffix)
-    this.holdResponsesButton.title = caption + suffix
+    const isIdle = heldCount === null && leader === null
+    this.holdResponsesButton.disabled = isIdle
+    this.holdResponsesButton.title = isIdle ? 'There is no leader' : caption + suffix
   }
 
   private renderRequests(requests: readonly ClientRequest[]): void {

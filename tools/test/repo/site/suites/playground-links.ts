@@ -37,6 +37,20 @@ pageTest('user actions are recorded in the URL', async () => {
   expect(errors).toEqual([])
 })
 
+pageTest(
+  'the page says when leases are on, and when it can hold nothing back',
+  async () => {
+    const { page } = await openPlayground('part=5&servers=3&seed=1&lease=yes&t=0')
+    const note = page.getByText('Lease reads are on')
+    const hold = page.getByRole('button', { name: /^Hold back/ })
+    await note.waitFor()
+    expect(await hold.isDisabled()).toBe(true)
+    await page.evaluate('location.hash = "part=5&servers=3&seed=1&t=1500"')
+    await note.waitFor({ state: 'hidden' })
+    await expect.poll(() => hold.isEnabled()).toBe(true)
+  },
+)
+
 pageTest('an invalid link shows the reason', async () => {
   const { page } = await openPlayground('part=9')
   await page.locator('.problem').waitFor()
