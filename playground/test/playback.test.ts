@@ -41,6 +41,9 @@ async function eventfulRun(): Promise<Playback> {
   return playback
 }
 
+const actionsAhead = ({ recording, time }: Playback) =>
+  recording.actions.filter(({ at }) => at > time).length
+
 test('replaying a recording reproduces every message', async () => {
   const live = await eventfulRun()
   const replay = new Playback(live.recording)
@@ -100,15 +103,15 @@ test('recorded actions count as steps', async () => {
   expect(playback.simulation.condition(3).isConnected).toBe(false)
   await playback.back()
   expect(playback.simulation.condition(3).isConnected).toBe(true)
-  expect(playback.actionsAhead).toBe(1)
+  expect(actionsAhead(playback)).toBe(1)
 })
 
 test('acting after a rewind discards the later actions', async () => {
   const playback = await eventfulRun()
   await playback.goTo(100)
-  expect(playback.actionsAhead).toBeGreaterThan(0)
+  expect(actionsAhead(playback)).toBeGreaterThan(0)
   await playback.act({ do: 'disconnect', server: 0 })
-  expect(playback.actionsAhead).toBe(0)
+  expect(actionsAhead(playback)).toBe(0)
   expect(playback.recording.actions.map((action) => action.do)).toEqual([
     'timeout',
     'disconnect',

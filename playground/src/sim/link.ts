@@ -38,29 +38,13 @@ const STRING_FIELDS: readonly string[] = ['command', 'what', 'key', 'value', 'me
  *     part=1&servers=4&seed=7&t=0&do=100,timeout,1&change=q1YqS8wpTgUA
  *     part=5&servers=3&seed=7&mistake=lease-without-promise&lease=yes&t=0
  */
-export function toHash(
-  {
-    part,
-    servers,
-    seed,
-    mistake,
-    change,
-    lease,
-    amnesia,
-    story: trace,
-    actions,
-  }: Recording,
-  time: number,
-): string {
-  const bugParam = mistake === undefined ? '' : `&mistake=${mistake}`
-  const leaseParam = lease === undefined ? '' : `&lease=${lease}`
-  const setupParams = `part=${part}&servers=${servers}&seed=${seed}${bugParam}${leaseParam}`
-  const traceParam = trace === undefined ? '' : `&story=${trace}`
-  const amnesiaParam = amnesia === undefined ? '' : `&amnesia=${amnesia}`
-  const base = `${setupParams}${amnesiaParam}${traceParam}&t=${ceilToTenth(time)}`
-  const encodedActions = actions.map(encodeAction).join(';')
-  const withActions = encodedActions === '' ? base : `${base}&do=${encodedActions}`
-  return change === undefined ? withActions : `${withActions}&change=${change}`
+export function toHash(recording: Recording, time: number): string {
+  const { part, servers, seed, mistake, change, lease, amnesia, story } = recording
+  const setup = { part, servers, seed, mistake, lease, amnesia, story }
+  const actions = recording.actions.map(encodeAction).join(';') || undefined
+  return Object.entries({ ...setup, t: ceilToTenth(time), do: actions, change })
+    .flatMap(([name, value]) => (value === undefined ? [] : `${name}=${value}`))
+    .join('&')
 }
 
 /** As in `scene=figure-8&step=3`. A link counts steps from 1, as the page does. */

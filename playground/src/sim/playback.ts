@@ -57,21 +57,14 @@ export class Playback {
 
   /** Runs a modified part by itself, without the original beside it. */
   async loadAlone(recording: Recording, part: Part): Promise<void> {
-    await this.open(recording, part, null)
+    await this.load(recording, null, part)
   }
 
   /** Switches to another recording, optionally with a modified part beside it. */
   async load(
     recording: Recording,
     modifiedPart: Part | RemotePart | null = null,
-  ): Promise<void> {
-    await this.open(recording, null, modifiedPart)
-  }
-
-  private async open(
-    recording: Recording,
-    soloPart: Part | null,
-    modifiedPart: Part | RemotePart | null,
+    soloPart: Part | null = null,
   ): Promise<void> {
     await fetchPart(recording.part)
     this.pause()
@@ -94,10 +87,6 @@ export class Playback {
 
   get recording(): Recording {
     return { ...this.simulation.setup, actions: this.recordedActions }
-  }
-
-  get actionsAhead(): number {
-    return this.recordedActions.length - this.performedCount
   }
 
   /** Simulated ms per real second. */
@@ -229,26 +218,9 @@ export class Playback {
   }
 }
 
-function extractSetup({
-  part,
-  servers,
-  seed,
-  mistake,
-  change,
-  lease,
-  amnesia,
-  story,
-}: ClusterSetup): ClusterSetup {
-  return {
-    part,
-    servers,
-    seed,
-    ...(mistake !== undefined && { mistake }),
-    ...(change !== undefined && { change }),
-    ...(lease !== undefined && { lease }),
-    ...(amnesia !== undefined && { amnesia }),
-    ...(story !== undefined && { story }),
-  }
+function extractSetup(recording: ClusterSetup): ClusterSetup {
+  const { actions: _, ...setup } = recording as Recording
+  return setup
 }
 
 function sortByTime(actions: readonly Action[]): Action[] {
