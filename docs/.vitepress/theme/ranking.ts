@@ -7,6 +7,8 @@ export type MiniSearch = NonNullable<DefaultTheme.LocalSearchOptions['miniSearch
 type Synonym = Readonly<Record<'name' | 'term', string>>
 
 const STOP_WORDS = new Set(['a', ...stopwords].flatMap(splitWords))
+// These mean something here, as in "step down", "at most once" and "not done".
+for (const word of ['down', 'most', 'once', 'not']) STOP_WORDS.delete(word)
 export const BOOST = { keywords: 30, title: 2, text: 2, definitions: 4, titles: 1 }
 
 function splitWords(text: string): string[] {

@@ -9,6 +9,7 @@ import {
   newPage,
   onEachScreen,
   openHome,
+  PHONE,
   STEP_TIMEOUT_MS,
 } from '../pages.ts'
 
@@ -111,6 +112,31 @@ pageTest('Enter on a search result in the same page leaves answers open', async 
   await page.keyboard.press('Enter')
   await page.waitForFunction('location.hash && history.state?.entry')
   expect(await page.locator('details[open]').count()).toBe(1)
+})
+
+pageTest('on a phone, Back only closes the search box', async () => {
+  const page = await openHome(PHONE)
+  const box = page.locator('.VPLocalSearchBox')
+  const result = box.locator('.result[href*="part0.html"]').first()
+  const searchAnd = async (close: () => Promise<unknown>) => {
+    await page.locator('#local-search button').click()
+    await box.locator('input').fill('majority')
+    await result.waitFor()
+    await close()
+    await box.waitFor({ state: 'detached' })
+    await page.waitForFunction('!history.state.isSearch')
+  }
+  const shows = (name: string) => page.locator(`.vp-doc[class*="_${name}"]`).waitFor()
+  await navigate(page, 'part1')
+  await searchAnd(() => page.goBack())
+  expect(page.url()).toMatch(/part1\.html$/)
+  await searchAnd(() => box.locator('.back-button').click())
+  await searchAnd(() => result.click())
+  await shows('part0')
+  await page.goBack()
+  await shows('part1')
+  await page.goBack()
+  await page.locator('.election .node').first().waitFor()
 })
 
 pageTest('Copy takes a block’s commands, or an experiment’s new code', async () => {

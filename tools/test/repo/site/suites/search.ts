@@ -50,6 +50,11 @@ pageTest('search leads from every glossary term to its chapter and entry', async
     ['linearizab', 'part4.html#linearizability'],
     ['quorom', 'part0.html#majorities-and-quorums'],
     ['when should I take a snapshot', 'part6.html#when-to-take-a-snapshot'],
+    // Nothing but common words, or nearly.
+    ['at most once', 'part5.html#sessions'],
+    ['What is Raft?', 'part0.html#part-0'],
+    ['what Raft does not do', 'part0.html#what-raft-does-not-do'],
+    ['Can I use this in production?', 'production.html#raft-in-production'],
     ['how do I mark a class', 'teaching.html#marking-a-class'],
   ] as const)
     expect.soft((await topThree(query))[0], query).toContain(BASE + first)
