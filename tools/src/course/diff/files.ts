@@ -10,7 +10,7 @@ export const SKIP_REASON = `not source code, or larger than ${MAX_FILE_BYTES / 1
  * A part's folder may also hold a reader's keys, logs and data, under any name, and a page
  * gets shared. Git can't tell them apart, because it ignores all of an exercise.
  */
-const SOURCE_FOLDER = /^(src|test|histories)(\/(?!\.|node_modules)[^/]+)*$/
+const SOURCE_FOLDER = /^(src|test|histories)(\/(?!\.)[^/]+)*$/
 const SOURCE_FILES = [
   /(^|\/)[^./][^/]*\.([cm]?[jt]s|proto)$/,
   /^test\/.*\.sh$/,
@@ -24,6 +24,7 @@ export function listSourceFiles(folder: string): { paths: string[]; leftOut: str
   const leftOut: string[] = []
   const visit = (prefix: string) => {
     for (const entry of readdirSync(join(folder, prefix), { withFileTypes: true })) {
+      if (entry.name === 'node_modules') continue
       const path = prefix + entry.name
       if (!entry.isDirectory()) (isSource(folder, path) ? paths : leftOut).push(path)
       else if (SOURCE_FOLDER.test(path)) visit(`${path}/`)

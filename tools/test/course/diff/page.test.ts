@@ -94,7 +94,7 @@ test('private, special and oversized files are named, but not shown', () => {
   for (const file of [...secrets, 'tls/ca.pem', 'data/0/raft.log', 'src/.old/raft.ts'])
     writeFile(`part3/${file}`, 'hunter2\n')
   const comparison = compareParts(root, 'part1', 'part3')
-  const folders = ['data/', 'node_modules/', 'src/.old/', 'tls/']
+  const folders = ['data/', 'src/.old/', 'tls/']
   const unreadable = ['dangling.ts', 'linked', 'pipe.ts', 'test/lab.ts']
   expect(comparison.leftOut).toEqual([...secrets, ...folders, ...unreadable].sort())
   expect(summarizeComparison(comparison)).toBe('0 files changed, 1 new, 2 unchanged')

@@ -69,7 +69,7 @@ test("a diff page leaves out a reader's files in a part's folder", async () => {
     await run(scriptCommand(script), { cwd, reject: true })
     const html = readFileSync(join(cwd, 'index.html'), 'utf8')
     expect(html.includes('src/raft.ts')).toBe(true)
-    expect(html.match(/hunter2|tls\/token/g)).toBeNull()
+    expect(html.match(/hunter2|tls\/token|left out[.:]/gi)).toBeNull()
   }
   // First as in an unpacked archive, where git tracks nothing.
   await expectOnlyOurFiles()
