@@ -35,12 +35,7 @@ export interface QueryOptions<S> extends LocalReplica<S> {
   readonly hasWitness: () => boolean
 }
 
-/** The queue runs a query later, on behalf of whoever started its slice. */
-interface BoundQuery<S> {
-  readonly source: string
-  /** Runs in the async context of the query's own caller, and encodes the result. */
-  readonly evaluate: (state: S) => string
-}
+type BoundQuery<S> = ReturnType<typeof bind<S>>
 
 /** What we know of the queries that have the same source text. */
 interface History {
@@ -175,16 +170,14 @@ export class Queries<S> {
   }
 }
 
-function bind<S>(query: Query<S>): BoundQuery<S> {
+/** The queue would run a query in the async context of whoever started its slice. */
+function bind<S>(query: Query<S>) {
   const caller = new AsyncResource('RaftQuery')
-  return {
-    source: String(query),
-    evaluate: (state) => caller.runInAsyncScope(() => evaluate(query, state)),
-  }
+  const evaluate = (state: S) => caller.runInAsyncScope(() => toResult(query(state)))
+  return { source: String(query), evaluate }
 }
 
-function evaluate<S>(query: Query<S>, state: S): string {
-  const value = query(state)
+function toResult(value: unknown): string {
   if (discardIfPromise(value)) throw new TypeError('a query must be synchronous')
   return encode(value, 'result')
 }
