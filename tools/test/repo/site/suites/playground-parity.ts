@@ -94,7 +94,7 @@ for (const { name, path, diff } of readGallery().bugs) {
       await press('Run until it breaks')
       const text = await page.locator('.alarm:visible, .problem:visible').innerText()
       // Only edited code knows the line of an exception.
-      return text.replace(label, '').replace(/, at part\d\S+\d/, '')
+      return text.replace(label, '').replace(/\.?, at part\d\S+\d/, '')
     }
     const expected = await verdict('With the bug')
     expect(expected).toContain(run.invariant)
