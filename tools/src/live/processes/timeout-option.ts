@@ -1,5 +1,8 @@
 import { InvalidArgumentError, Option } from 'commander'
 
+/** A server refuses to start with less. */
+const MIN_MS = 100
+
 export function electionTimeoutOption(): Option {
   const help = 'in ms; raise it on a busy machine'
   return new Option('--election-timeout <min-max>', help).argParser(parseTimeoutRange)
@@ -8,6 +11,8 @@ export function electionTimeoutOption(): Option {
 /** Checks an --election-timeout that is passed through to the servers. */
 export function parseTimeoutRange(text: string): string {
   const [, min, max] = /^(\d{1,6})-(\d{1,6})$/.exec(text) ?? []
-  if (Number(min) > 0 && Number(min) <= Number(max)) return text
-  throw new InvalidArgumentError('It must be a range in milliseconds, like 150-300.')
+  if (Number(min) >= MIN_MS && Number(min) <= Number(max)) return text
+  throw new InvalidArgumentError(
+    `It must be a range from ${MIN_MS} ms up, like 150-300.`,
+  )
 }
