@@ -26,6 +26,7 @@ const ACTIONS = [
 const END_MS = 1_500
 /** The list has only the latest events, so it must be read often. */
 const STEP_MS = 50
+const SAMPLED_PARTS = ['part1', 'part4', 'part7']
 const SAMPLED_BUGS = ['leader-times-out', 'truncate-always', 'learners-counted']
 
 async function runChange(page: Page, link: string, diff: string): Promise<void> {
@@ -65,8 +66,9 @@ const READ_CLUSTERS = `(async () => {
   return shown
 })()`
 
-for (const part of listParts(ROOT))
-  pageTest(`${part}: adding a comment changes nothing that is shown`, async () => {
+for (const part of listParts(ROOT)) {
+  const options = exhaustiveUnless(SAMPLED_PARTS.includes(part))
+  pageTest(`${part}: adding a comment changes nothing shown`, options, async () => {
     const file = `${part}/src/raft.ts`
     const source = readFileSync(join(ROOT, file), 'utf8')
     const setup = `part=${part.slice('part'.length)}&servers=4&seed=3`
@@ -82,6 +84,7 @@ for (const part of listParts(ROOT))
     expect(await page.locator('.lamps summary').innerText()).toContain('invariants hold')
     expect(errors).toEqual([])
   })
+}
 
 for (const { name, path, diff } of readGallery().bugs) {
   const run = runs[name as keyof typeof runs]
