@@ -3,11 +3,16 @@
  * striking at random.
  */
 import { describe, expect } from 'vitest'
+import {
+  copyDisk,
+  pairsOf,
+  replayDisk,
+  restoreDisk,
+} from '../../server/test/support/disks.ts'
 import type { Timing } from '../src/raft.ts'
 import { MemoryStorage } from '../src/storage.ts'
 import { adding } from './harness.ts'
 import { type Deployment, procedure } from './support/deployment.ts'
-import { copyDisk, pairsOf, replayDisk, restoreDisk } from './support/disks.ts'
 
 /** The server that a restore turns into the new cluster. */
 const RESTORED_ID = 0

@@ -5,7 +5,7 @@
  */
 import { createHistogram } from 'node:perf_hooks'
 import { KeyValueClient } from '../../part7/src/client.ts'
-import { HttpTransport, realClock } from '../../part7/src/operation/http/transport.ts'
+import { HttpTransport, realClock } from '../../server/src/http/transport.ts'
 
 export interface SoakConfig {
   readonly servers: readonly string[]

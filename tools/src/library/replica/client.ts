@@ -6,7 +6,7 @@ import {
   type Transport,
   UnknownOutcome,
 } from '../../../../part7/src/client.ts'
-import { realClock } from '../../../../part7/src/operation/http/transport.ts'
+import { realClock } from '../../../../server/src/http/transport.ts'
 import { CallQueue } from './call-queue.ts'
 import { ApplyError } from './machine.ts'
 import {

@@ -6,15 +6,15 @@ import { z } from 'zod'
 import {
   MIN_ELECTION_TIMEOUT_MS,
   parseOrigin,
-} from '../../../../part7/src/operation/cli/options.ts'
+} from '../../../../server/src/cli/options.ts'
 import {
   areAllLoopback,
   isLoopback,
   parseMembers,
-} from '../../../../part7/src/operation/cluster/members.ts'
-import { readSecrets } from '../../../../part7/src/operation/cluster/tls.ts'
-import type { ServeOptions } from '../../../../part7/src/operation/node/serve.ts'
-import { escapeControls } from '../../../../part7/src/operation/print.ts'
+} from '../../../../server/src/members.ts'
+import type { ServeOptions } from '../../../../server/src/part7/node/serve.ts'
+import { escapeControls } from '../../../../server/src/print.ts'
+import { readSecrets } from '../../../../server/src/tls.ts'
 import { discardIfPromise } from './machine.ts'
 import { callback, parseOptions } from './parse-options.ts'
 import { kindOf } from './values/plain-data.ts'

@@ -1,16 +1,16 @@
 /** Carries a replica's requests: by a call to its own server, and by HTTP to the leader. */
 import type { Asked, Reply, SendOptions } from '../../../../part7/src/client.ts'
-import { readSecrets } from '../../../../part7/src/operation/cluster/tls.ts'
-import { forwardingPrefix } from '../../../../part7/src/operation/embedding.ts'
+import type { Answer } from '../../../../part7/src/service.ts'
 import {
   type HttpRequest,
   HttpTransport,
-} from '../../../../part7/src/operation/http/transport.ts'
+} from '../../../../server/src/http/transport.ts'
+import { forwardingPrefix } from '../../../../server/src/part7/embedding.ts'
 import type {
   KeyValueServer,
   ServeOptions,
-} from '../../../../part7/src/operation/node/serve.ts'
-import type { Answer } from '../../../../part7/src/service.ts'
+} from '../../../../server/src/part7/node/serve.ts'
+import { readSecrets } from '../../../../server/src/tls.ts'
 import type { Warnings } from './warnings.ts'
 
 /** A TLS handshake for every call in flight would stall a new leader, and depose it. */

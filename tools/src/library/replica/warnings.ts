@@ -1,7 +1,7 @@
 /** Tells the program of serious conditions, whether or not it passed a `log`. */
 import type { Logger } from 'pino'
-import type { ProblemKind } from '../../../../part7/src/operation/embedding.ts'
-import { escapeControls } from '../../../../part7/src/operation/print.ts'
+import type { ProblemKind } from '../../../../server/src/part7/embedding.ts'
+import { escapeControls } from '../../../../server/src/print.ts'
 
 export type WarningKind = ProblemKind | 'states differ' | 'query wrote' | 'wrong state'
 

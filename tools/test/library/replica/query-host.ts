@@ -1,6 +1,6 @@
 /** One replica's queries, on a clock that ticks only when it's read. */
 import { onTestFinished, vi } from 'vitest'
-import { realClock } from '../../../../part7/src/operation/http/transport.ts'
+import { realClock } from '../../../../server/src/http/transport.ts'
 import { Trust } from '../../../src/library/replica/checks/trust.ts'
 import { Queries, type Query } from '../../../src/library/replica/queries.ts'
 import { decode } from '../../../src/library/replica/values/encoding.ts'

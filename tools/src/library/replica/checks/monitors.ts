@@ -1,12 +1,12 @@
 /** Connects the state check and the replay's safeguards to a server that has just started. */
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { guardClock } from '../../../../../part7/src/operation/embedding.ts'
-import { realClock } from '../../../../../part7/src/operation/http/transport.ts'
+import { realClock } from '../../../../../server/src/http/transport.ts'
+import { guardClock } from '../../../../../server/src/part7/embedding.ts'
 import type {
   KeyValueServer,
   ServeOptions,
-} from '../../../../../part7/src/operation/node/serve.ts'
+} from '../../../../../server/src/part7/node/serve.ts'
 import type { LocalReplica, MonitorOptions } from '../local-replica.ts'
 import { toCheckOperation } from '../machine-store.ts'
 import { paceSnapshots } from '../snapshot-pacing.ts'

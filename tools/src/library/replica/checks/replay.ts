@@ -2,7 +2,7 @@
  * A restart replays the log since the last snapshot, perhaps with an edited `apply`. This
  * compares what the commands do now with what they did before.
  */
-import { RateLimitedWarnings } from '../../../../../part7/src/operation/warnings.ts'
+import { RateLimitedWarnings } from '../../../../../server/src/warnings.ts'
 import type { MonitorOptions } from '../local-replica.ts'
 import { hashState, type StateHash } from '../values/hash.ts'
 import { describeThrown, framesOf } from '../values/thrown.ts'

@@ -1,0 +1,121 @@
+/** Helpers that CLI commands use to send requests and parse the responses. */
+
+import { KeyValueClient, NotDone, UnknownOutcome } from '../../../part7/src/client.ts'
+import {
+  classifyRequestError,
+  HttpTransport,
+  parseErrorBody,
+  realClock,
+} from '../http/transport.ts'
+import type { AppliedChange } from '../node/status.ts'
+import { Admin } from '../part7/http/admin.ts'
+import { escapeInline, printError } from '../print.ts'
+import { readSecrets, type TlsFiles } from '../tls.ts'
+
+/** Options shared by every command that talks to a server. */
+export interface ClientCommandOptions extends TlsFiles {
+  readonly server: readonly string[]
+  readonly timeout: number
+  readonly json: boolean
+}
+
+export async function withClient<T>(
+  { server, timeout, ...files }: ClientCommandOptions,
+  work: (client: KeyValueClient) => Promise<T>,
+): Promise<T> {
+  const transport = new HttpTransport(readSecrets(files))
+  const client = new KeyValueClient({
+    servers: server,
+    transport,
+    clock: realClock,
+    random: Math.random,
+    timeoutMs: timeout * 1000,
+    onRedirect: createRedirectReporter(),
+  })
+  try {
+    return await work(client)
+  } finally {
+    await transport.close()
+  }
+}
+
+export async function withAdmin<T>(
+  { server, timeout, ...files }: ClientCommandOptions,
+  work: (admin: Admin) => Promise<T>,
+): Promise<T> {
+  const transport = new HttpTransport(readSecrets(files))
+  const admin = new Admin({
+    servers: server,
+    transport,
+    signal: AbortSignal.timeout(timeout * 1000),
+    onRedirect: createRedirectReporter(),
+    onRetry: (reason) => printError(`retrying: ${reason}`),
+  })
+  try {
+    return await work(admin)
+  } finally {
+    await transport.close()
+  }
+}
+
+/** Reports each leader once, however many requests are redirected. */
+function createRedirectReporter(): (from: string, to: string) => void {
+  let lastLeader = ''
+  return (from, to) => {
+    if (to !== lastLeader) printError(`${from} is not the leader; redirected to ${to}`)
+    lastLeader = to
+  }
+}
+
+/** Sends a request to the first `--server` only, without redirects or retries. */
+export async function requestFromServer(
+  { server: [server = ''], timeout, ...files }: ClientCommandOptions,
+  method: 'GET' | 'POST',
+  path: string,
+): Promise<string> {
+  const transport = new HttpTransport(readSecrets(files))
+  const signal = AbortSignal.timeout(timeout * 1000)
+  try {
+    const response = await transport.request(server, { method, path }, signal)
+    const text = await response.body.text()
+    if (response.statusCode === 200) return text
+    const reason = parseErrorBody(text).error ?? text
+    throw new NotDone(`${server} responded with ${response.statusCode}: ${reason}`)
+  } catch (error) {
+    if (error instanceof NotDone) throw error
+    const { outcome, reason } = classifyRequestError(error as Error, server, signal)
+    throw outcome === 'unknown' ? new UnknownOutcome(reason) : new NotDone(reason)
+  } finally {
+    await transport.close()
+  }
+}
+
+/** @throws NotDone if the response isn't a JSON object. */
+export function parseResponse<T extends object>(
+  text: string,
+  { server: [server] }: ClientCommandOptions,
+): T {
+  const isObject = text.startsWith('{')
+  try {
+    if (isObject) return JSON.parse(text)
+  } catch {}
+  throw new NotDone(`unexpected response from ${server}; is it a server of this part?`)
+}
+
+/** The changes that one server has applied, optionally filtered by key. */
+export async function fetchAppliedChanges(
+  options: ClientCommandOptions,
+  key: string | undefined,
+): Promise<AppliedChange[]> {
+  const text = await requestFromServer(options, 'GET', '/applied')
+  const lines = text.split('\n').filter((line) => line !== '')
+  const changes = lines.map((line) => parseResponse<AppliedChange>(line, options))
+  return changes.filter((change) => key === undefined || change.key === key)
+}
+
+export function formatChange(change: AppliedChange): string {
+  const { index, op, key } = change
+  const value = 'value' in change ? ` ${JSON.stringify(change.value)}` : ''
+  const condition = change.if ? ` if ${JSON.stringify(change.if)}` : ''
+  return escapeInline(`${index} ${op} ${key}${value}${condition}`)
+}

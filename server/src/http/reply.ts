@@ -1,0 +1,255 @@
+/** Builds HTTP replies from the outcomes of operations. */
+import { Readable } from 'node:stream'
+import { TLSSocket } from 'node:tls'
+import { holds, type Operation, tooLong } from '../../../part7/src/kv.ts'
+import type { Answer } from '../../../part7/src/service.ts'
+import type { Request, Result } from '../../../part7/src/sessions.ts'
+import type { MembershipResponse } from '../part7/cluster/membership.ts'
+import {
+  type Incoming,
+  type Outgoing,
+  parseCondition,
+  type RequestContext,
+} from './request.ts'
+
+export type Headers = Readonly<Record<string, string>>
+
+export interface Reply {
+  readonly status: number
+  readonly headers: Headers
+  /** A string or a stream, or null if the status has no body. */
+  readonly body: string | Readable | null
+}
+
+/** A function from a request to its reply. */
+export type HttpApp = (incoming: Incoming, outgoing: Outgoing) => Reply | Promise<Reply>
+
+/** @param type the Content-Type. */
+export function textReply(
+  status: number,
+  type: string,
+  body: string,
+  extraHeaders?: Headers,
+): Reply {
+  const length = String(Buffer.byteLength(body))
+  const headers = { 'Content-Type': type, 'Content-Length': length, ...extraHeaders }
+  return { status, headers, body }
+}
+
+export function jsonReply(status: number, body: object, headers?: Headers): Reply {
+  return textReply(status, 'application/json', JSON.stringify(body), headers)
+}
+
+export function errorReply(status: number, reason: string, headers?: Headers): Reply {
+  return jsonReply(status, { error: reason }, headers)
+}
+
+/** In seconds. Most elections finish sooner, so a retry may well succeed. */
+export const RETRY_AFTER = { 'Retry-After': '1' }
+
+export function outcomeToReply(
+  call: RequestContext,
+  request: Request | Operation,
+  response: Answer,
+  httpOf: HttpAddressLookup,
+): Reply {
+  if (response.outcome === 'done') return resultToReply(call, request, response.result)
+  return failureToReply(call, response, httpOf)
+}
+
+/** Looks up a server's HTTP address (host:port). */
+export type HttpAddressLookup = (id: number) => string | undefined
+
+type Failure = Exclude<Answer | MembershipResponse, { outcome: 'done' }>
+
+export function failureToReply(
+  call: RequestContext,
+  response: Failure,
+  httpOf: HttpAddressLookup,
+): Reply {
+  const { outcome, reason } = response
+  const body = { error: reason, outcome }
+  if (outcome === 'unknown') return jsonReply(504, body)
+  if ('isFinal' in response && response.isFinal) return jsonReply(409, body)
+  const { leaderId } = response
+  const address = leaderId === null ? undefined : httpOf(leaderId)
+  if (address === undefined) {
+    return jsonReply(503, body, RETRY_AFTER)
+  }
+  const { incoming, path, query } = call
+  const scheme = incoming.socket instanceof TLSSocket ? 'https' : 'http'
+  const Location = `${scheme}://${address}${path}${query && `?${query}`}`
+  return jsonReply(307, body, { Location })
+}
+
+const KEY_OPERATIONS = ['get', 'put', 'append', 'delete', 'list']
+const ABRIDGED_KINDS = ['found', 'absent', 'changed', 'listed']
+/** A key's previous value can be long, so a client may decline it (RFC 7240). */
+const PREFERS_MINIMAL = /(?:^|,)\s*return\s*=\s*("?)minimal\1\s*(?:[,;]|$)/i
+
+/** An operation or a kind of result that you add is sent whole, as JSON. */
+export function resultToReply(
+  call: RequestContext,
+  request: Request | Operation,
+  result: Result,
+): Reply {
+  if (ABRIDGED_KINDS.includes(result.kind) && !KEY_OPERATIONS.includes(request.op))
+    return jsonReply(200, result)
+  switch (result.kind) {
+    case 'found':
+      return checkPreconditions(call, result.version) ?? valueReply(result)
+    case 'absent': {
+      const key = 'key' in request ? JSON.stringify(request.key) : ''
+      return checkPreconditions(call, null) ?? errorReply(404, `key not found: ${key}`)
+    }
+    case 'changed': {
+      const { version, previous } = result
+      const headers = request.op === 'delete' ? {} : etagHeader(version)
+      const isMinimal = PREFERS_MINIMAL.test(`${call.incoming.headers.prefer}`)
+      return jsonReply(200, isMinimal ? { version } : { version, previous }, headers)
+    }
+    case 'listed':
+      return ndjsonReply(result.each?.() ?? result.pairs)
+    case 'mismatch':
+      return preconditionFailed(result.version)
+    case 'too long':
+      return jsonReply(413, { error: tooLong(result.bytes), bytes: result.bytes })
+    case 'registered': {
+      const Location = `/sessions/${result.client}`
+      return jsonReply(201, { client: result.client }, { Location })
+    }
+    case 'kept':
+      return jsonReply(200, { kept: true })
+    case 'no session':
+      return errorReply(
+        410,
+        'unknown or expired session; the operation was not executed',
+      )
+    case 'too old':
+      return errorReply(
+        409,
+        'the response was already acknowledged and has been discarded',
+      )
+    case 'other operation':
+      return errorReply(
+        422,
+        'this sequence number was already used for another operation',
+      )
+    default:
+      return jsonReply(200, result)
+  }
+}
+
+/** Returns null if a GET's preconditions hold for this version (RFC 9110, §13.2.2). */
+function checkPreconditions(call: RequestContext, version: number | null): Reply | null {
+  const { if: condition } = parseCondition(call)
+  if (!condition || holds(condition, version)) return null
+  if (version === null || call.incoming.headers['if-match'])
+    return preconditionFailed(version)
+  return { status: 304, headers: etagHeader(version), body: null }
+}
+
+function preconditionFailed(version: number | null): Reply {
+  const detail =
+    version === null ? 'the key does not exist' : `its version is ${version}`
+  const error = `condition failed: ${detail}`
+  return jsonReply(412, { error, version })
+}
+
+function etagHeader(version: number): { ETag: string } {
+  return { ETag: `"${version}"` }
+}
+
+/** Headers that tell the client how stale a read may be. */
+export function stalenessHeaders(
+  lastApplied: number,
+  heardMsAgo: number | null,
+): Headers {
+  const appliedHeader = { 'Applied-Index': String(lastApplied) }
+  if (heardMsAgo === null) return appliedHeader
+  return {
+    ...appliedHeader,
+    Age: String(Math.floor(heardMsAgo / 1000)),
+    'Leader-Heard-Ms-Ago': String(Math.round(heardMsAgo)),
+  }
+}
+
+function valueReply({ value, version }: { value: string; version: number }): Reply {
+  const headers = Object.assign(etagHeader(version), NO_SNIFFING)
+  return textReply(200, 'text/plain; charset=utf-8', value, headers)
+}
+
+/** Keeps browsers from treating the text as anything else. */
+const NO_SNIFFING = { 'X-Content-Type-Options': 'nosniff' }
+
+/** Sends a short list in one go, and streams a long one with backpressure. */
+export function ndjsonReply(objects: Iterable<object>): Reply {
+  const headers = { 'Content-Type': 'application/x-ndjson', ...NO_SNIFFING }
+  const chunks = toChunks(objects)
+  const { value: first, done } = chunks.next()
+  if (done) return textReply(200, headers['Content-Type'], first, NO_SNIFFING)
+  if (streamingReplies === MAX_STREAMING_REPLIES) {
+    return errorReply(
+      503,
+      `too many long lists are in flight (${streamingReplies})`,
+      RETRY_AFTER,
+    )
+  }
+  streamingReplies += 1
+  const body = Readable.from(yieldBetweenChunks(first, chunks), {
+    objectMode: false,
+  })
+  body.once('close', () => {
+    streamingReplies -= 1
+  })
+  return { status: 200, headers, body }
+}
+
+/** Per process. Each one holds its list in memory, even if the client stops reading. */
+let streamingReplies = 0
+const MAX_STREAMING_REPLIES = 8
+
+/** A chunk ends with the line that reaches either limit. */
+const LINES_PER_CHUNK = 256
+const BYTES_PER_CHUNK = 256 * 1_024
+
+/** Returns the last chunk instead of yielding it, so a short list takes one step. */
+function* toChunks(objects: Iterable<object>): Generator<string, string> {
+  let chunk: string[] = []
+  let bytes = 0
+  for (const object of objects) {
+    if (chunk.length === LINES_PER_CHUNK || bytes >= BYTES_PER_CHUNK) {
+      yield chunk.join('')
+      chunk = []
+      bytes = 0
+    }
+    const line = `${JSON.stringify(object)}\n`
+    chunk.push(line)
+    bytes += Buffer.byteLength(line)
+  }
+  return chunk.join('')
+}
+
+/** Lets timers fire between chunks, so a leader keeps sending heartbeats. */
+async function* yieldBetweenChunks(
+  first: string,
+  remainingChunks: Iterator<string, string>,
+): AsyncIterable<string> {
+  yield first
+  for (;;) {
+    await new Promise(setImmediate)
+    const { value, done } = remainingChunks.next()
+    yield value
+    if (done) return
+  }
+}
+
+export function fileReply(file: Readable): Reply {
+  const headers = { 'Content-Type': 'application/x-ndjson', ...NO_SNIFFING }
+  return { status: 200, headers, body: file }
+}
+
+export function eventStreamReply(body: Readable | null): Reply {
+  const headers = { 'Content-Type': 'text/event-stream', 'Cache-Control': 'no-store' }
+  return { status: 200, headers, body }
+}
