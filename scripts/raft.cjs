@@ -13,14 +13,14 @@ const USAGE = `usage: ${COMMAND} PART COMMAND …, where PART is part4 or later,
 
 const [name = '', ...args] = process.argv.slice(2)
 const part = /[/\\.]/.test(name) ? findProgram(name) : name
-const main = join(__dirname, '..', part, 'src/operation/main.ts')
+const folder = join(__dirname, '..', part)
 if (name === '--help' || name === '-h') {
   console.log(USAGE)
 } else if (name === '--version') {
   console.log(require('../package.json').version)
-} else if (existsSync(main)) {
+} else if (existsSync(join(folder, 'src/service.ts'))) {
   const learner = part.includes('/') ? ['--learner', part] : []
-  launch('tools/bin/start.js', [...learner, main, ...args])
+  launch('tools/bin/start.js', [...learner, folder, ...args])
 } else {
   console.error(USAGE)
   process.exitCode = 2

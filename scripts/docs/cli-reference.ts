@@ -52,7 +52,7 @@ async function renderPage(): Promise<string> {
   )
   const tools: Tool[] = [
     { name: './dotest.sh', file: 'tools/src/course/dotest/cli.ts' },
-    { name: './raft.sh part7', file: 'part7/src/operation/main.ts' },
+    { name: './raft.sh part7', file: 'server/bin/part7.ts' },
   ]
   const otherRows: string[] = []
   for (const [name, script] of scripts.sort(([a], [b]) => (a < b ? -1 : 1))) {

@@ -1,5 +1,4 @@
 /** Turns errors into a one-line message and an exit code, with no stack trace. */
-import { NotDone, UnknownOutcome } from '../../part7/src/client.ts'
 import { OutputError, printError } from './print.ts'
 
 /** The command line is invalid. */
@@ -12,17 +11,25 @@ export const EXIT_NOT_DONE = 1
 export const EXIT_USAGE = 2
 const EXIT_UNKNOWN = 3
 
+/** Goes by the name, because each part has its own classes. */
+export function isPartError(
+  error: unknown,
+  name: 'NotDone' | 'UnknownOutcome' | 'StorageError',
+): boolean {
+  return error instanceof Error && error.name === name
+}
+
 /** Prints an error and returns its exit code. Rethrows unexpected errors (bugs). */
 export function reportCliError(error: unknown): number {
   if (error instanceof UsageError) {
     printError(`error: ${error.message}`)
     return EXIT_USAGE
   }
-  if (error instanceof UnknownOutcome) {
-    printError(error.message)
+  if (isPartError(error, 'UnknownOutcome')) {
+    printError((error as Error).message)
     return EXIT_UNKNOWN
   }
-  if (error instanceof NotDone) printError(error.message)
+  if (isPartError(error, 'NotDone')) printError((error as Error).message)
   else if (error instanceof StartError) printError(`error: ${error.message}`)
   else if (error instanceof OutputError)
     printError(`error: ${error.message}; make room for it, or redirect it elsewhere`)

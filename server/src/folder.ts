@@ -4,6 +4,7 @@
  * combination would be misread: part 4's entries have no timestamps, and an earlier part
  * would overlook a later part's files and start empty.
  */
+
 import {
   closeSync,
   existsSync,
@@ -14,12 +15,8 @@ import {
   statSync,
 } from 'node:fs'
 import { dirname, join } from 'node:path'
-import {
-  checkPlatform,
-  LAUNCHER,
-  syncDirectory,
-} from '../../part7/src/storage/platform.ts'
 import { StartError } from './errors.ts'
+import type { Features, Part, Platform } from './part.ts'
 
 /** The log's file name, which is also the prefix of the other storage files. */
 export const LOG_FILE = 'raft.log'
@@ -31,45 +28,62 @@ export const LOG_FILE = 'raft.log'
  * @throws StartError. On an unsupported platform, nothing is created.
  */
 export function createDataDirectory(
+  platform: Platform,
   directory: string,
   warn?: (text: string) => void,
 ): void {
   try {
-    createDurably(directory, warn)
+    createDurably(platform, directory, warn)
   } catch (error) {
     throw new StartError((error as Error).message)
   }
 }
 
-function createDurably(directory: string, warn?: (text: string) => void): void {
+function createDurably(
+  platform: Platform,
+  directory: string,
+  warn?: (text: string) => void,
+): void {
   if (existsSync(directory)) {
-    if (statSync(directory).isDirectory()) checkPlatform(directory, warn)
+    if (statSync(directory).isDirectory()) platform.checkPlatform(directory, warn)
     return
   }
   // One level at a time, because Node's `recursive` can hang where mkdir fails.
-  createDurably(dirname(directory), warn)
+  createDurably(platform, dirname(directory), warn)
   try {
     mkdirSync(directory)
   } catch (error) {
     // Another server may have created it in the meantime.
     if (!existsSync(directory)) throw error
   }
-  syncDirectory(dirname(directory))
+  platform.syncDirectory(dirname(directory))
 }
 
 /** A read-only check. @throws StartError */
-export function assertCompatibleDirectory(directory: string, part: number): void {
-  const writerPart = detectWriterPart(directory) ?? part
-  if (writerPart === part || (writerPart > 4 && writerPart < part)) return
-  const problem = `${directory} was written by part ${writerPart}, not part ${part}`
+export function assertCompatibleDirectory(
+  { PART, HAS, platform }: Part,
+  directory: string,
+): void {
+  const writer = detectWriter(directory)
+  if (writer === null || CAN_READ[writer](HAS)) return
+  const own = PART.match(/(?<=part)\d+/)
+  const problem = `${directory} was written by part ${writer}, not part ${own}`
   throw new StartError(
-    `${problem}; start it with ${LAUNCHER} part${writerPart} serve, or give this server ` +
-      'another directory with --data',
+    `${problem}; start it with ${platform.LAUNCHER} part${writer} serve, or give this ` +
+      'server another directory with --data',
   )
 }
 
+/** By the part that wrote a directory. */
+const CAN_READ = {
+  4: (has: Features) => !has.sessions,
+  5: (has: Features) => has.sessions,
+  6: (has: Features) => has.snapshots,
+  7: (has: Features) => has.membership,
+}
+
 /** Null if we can't tell. Until its first snapshot, part 6 looks like part 5. */
-function detectWriterPart(directory: string): number | null {
+function detectWriter(directory: string): keyof typeof CAN_READ | null {
   const names = existsSync(directory) ? readdirSync(directory) : []
   if (names.includes('id')) return 7
   if (names.some((name) => /^raft\.log\.(\d+|snapshot-\d+)$/.test(name))) return 6

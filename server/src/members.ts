@@ -1,5 +1,4 @@
 /** Converts cluster members between the command line's format and Raft's. */
-import type { Member as RaftMember } from '../../part7/src/messages.ts'
 import { UsageError } from './errors.ts'
 
 /** A server and its addresses, as host:port. */
@@ -7,6 +6,12 @@ export interface Member {
   readonly id: number
   readonly raft: string
   readonly http: string
+}
+
+/** A server as a configuration lists it. */
+interface RaftMember {
+  readonly id: number
+  readonly address: string
 }
 
 const MEMBER_PATTERN = /^(\d{1,9})=(\[[\da-fA-F:.]+\]|[\w.-]+):(\d{1,5})\/(\d{1,5})$/

@@ -22,7 +22,6 @@ import {
   type TlsOptions,
 } from 'node:tls'
 import type { Logger } from 'pino'
-import type { Security } from '../../part7/src/server.ts'
 import { listenOnAll } from './bind.ts'
 import { UsageError } from './errors.ts'
 import { RateLimitedWarnings } from './warnings.ts'
@@ -143,7 +142,7 @@ interface ServerTlsOptions {
 const HANDSHAKE_TIMEOUT_MS = 5_000
 
 /** Holds a server's certificates and accepts TLS connections from its peers. */
-export class ServerTls implements Security {
+export class ServerTls {
   readonly nameOf = serverDnsName
   readonly checkCertificate = checkCertificateName
   /** The secrets currently in use. */

@@ -18,7 +18,6 @@ test('GET /ready tells a load balancer whether the server is ready, and why not'
   expect(await readError(notReady)).toBe('no contact with a leader')
 })
 
-// Not as in part6: the metrics include the cluster size.
 test('a server reports its status, applied changes and metrics', async () => {
   const server = new HttpFixture()
   expect(await (await server.request('GET', '/status')).json()).toEqual({ id: 0 })

@@ -7,7 +7,6 @@ import { MAX_VALUE_BYTES } from '../../part7/src/kv.ts'
 import { ndjsonReply } from '../src/http/reply.ts'
 import { HttpFixture, headers, readError } from './support/http-fixture.ts'
 
-// Not as in part4: a leader starts with a no-op entry, and reads skip the log.
 test('PUT sets, GET reads, POST appends, DELETE removes', async () => {
   const server = new HttpFixture()
   const put = await server.request('PUT', '/kv/x', { body: 'a' })
@@ -132,7 +131,6 @@ test('values are limited to 256 KiB, including after an append', async () => {
   expect(await (await server.request('GET', '/kv/x')).text()).toBe(body)
 })
 
-// Not as in part4: a leader starts with a no-op entry, and reads skip the log.
 test('a conditional write succeeds if its condition holds, and is 412 otherwise', async () => {
   const server = new HttpFixture()
   const putWith = (name: string, value: string) =>
@@ -205,7 +203,6 @@ test('a malformed condition is rejected', async () => {
   }
 })
 
-// Not as in part4: a leader starts with a no-op entry, and reads skip the log.
 test('GET /kv lists a consistent view by prefix, in order, up to a limit', async () => {
   const server = new HttpFixture()
   for (const key of ['b', 'a1', 'a2'])

@@ -38,7 +38,6 @@ test('a server that knows no leader responds 503 with Retry-After', async () => 
   expect(await response.json()).toMatchObject({ outcome: 'not done' })
 })
 
-// Not as in part4: reads have their own limit.
 test('an overloaded server responds 503 immediately', async () => {
   const server = new HttpFixture({ limits: { entries: 0, length: 0, reads: 0 } })
   const response = await server.send('PUT', '/kv/x', { body: 'a' })
@@ -90,7 +89,6 @@ test('HEAD gets the same status and headers as GET', async () => {
   expect((await server.request('HEAD', '/kv/y')).status).toBe(404)
 })
 
-// Not as in part6: there are membership routes.
 test('OPTIONS lists the allowed methods, and any other method is 405', async () => {
   const server = new HttpFixture()
   for (const [path, allow] of [

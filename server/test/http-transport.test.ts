@@ -1,11 +1,13 @@
 // @module-tag real-time
 /** The responses that the client's transport reads. */
+
 import { once } from 'node:events'
-import { createServer, type ServerResponse } from 'node:http'
+import { createServer, type Server as HttpServer, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
+import type { Request } from '../src/http/protocol.ts'
 import { resultToReply } from '../src/http/reply.ts'
-import { HttpTransport } from '../src/http/transport.ts'
+import { classifyRequestError, HttpTransport } from '../src/http/transport.ts'
 
 test('a list is parsed as it arrives, and each chunk is reported as progress', async () => {
   const pairs = ['é', '€\n'].map((value, i) => ({ key: `${i}`, value, version: i + 1 }))
@@ -49,3 +51,54 @@ test.each([
   const reply = resultToReply({} as never, { op, key: 'x' } as never, result as never)
   expect(reply).toMatchObject({ status: 200, body: JSON.stringify(result) })
 })
+
+test('only a failure to connect proves that nothing was sent', () => {
+  const { signal } = new AbortController()
+  const outcomeOf = (syscall: string) => {
+    const error = Object.assign(new Error('gone'), { code: 'EHOSTUNREACH', syscall })
+    return classifyRequestError(error, 'a:1', signal).outcome
+  }
+  expect(outcomeOf('connect')).toBe('not done')
+  expect(outcomeOf('read')).toBe('unknown')
+  expect(outcomeOf('write')).toBe('unknown')
+})
+
+test.each<[string, string, object]>([
+  [
+    'an append',
+    '{"bytes": 300000}',
+    { outcome: 'done', result: { kind: 'too long', bytes: 300_000 } },
+  ],
+  ['a body', '{}', { outcome: 'not done', isFinal: true }],
+])('a client knows the outcome of %s that is too long', async (_, body, expected) => {
+  const server = createServer((_, response) => response.writeHead(413).end(body))
+  const reply = await sendOverHttp(server, { op: 'append', key: 'x', value: '1' })
+  expect(reply).toMatchObject(expected)
+})
+
+test.each([
+  [[7, 4, 0] as const, '7:4'],
+  [[7, 4, 3] as const, '7:4;acknowledged=3'],
+])('over HTTP, %o is %s', async (session, expected) => {
+  const keys: unknown[] = []
+  const server = createServer(({ headers }, response) => {
+    keys.push(headers['idempotency-key'])
+    response.writeHead(404).end('{}')
+  })
+  await sendOverHttp(server, { op: 'delete', key: 'x', session })
+  expect(keys).toEqual([expected])
+})
+
+/** Sends a client request to a server with a scripted response. */
+async function sendOverHttp(server: HttpServer, operation: Request) {
+  const transport = new HttpTransport()
+  onTestFinished(async () => {
+    await transport.close()
+    server.close()
+  })
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  const { port } = server.address() as AddressInfo
+  const { signal } = new AbortController()
+  const options = { consistency: 'linearizable', signal } as const
+  return transport.send(`127.0.0.1:${port}`, operation, options)
+}

@@ -20,7 +20,7 @@ test.each<[string, number, string, RequestListener | undefined]>([
 ])('if the leader %s, a page gets %i (%s)', async (_, status, outcome, listener) => {
   const leader = createServer(listener)
   const Location = await listen(leader)
-  const app = proxyForPages(() => jsonReply(307, {}, { Location }))
+  const app = proxyForPages(() => jsonReply(307, {}, { Location }), 1_000)
   const url = await listen(
     createServer(toRequestListener(app, () => errorReply(500, 'bug'))),
   )
@@ -36,7 +36,7 @@ test('the leader gets the headers that shape a request', async () => {
     response.end(JSON.stringify(headers)),
   )
   const Location = await listen(echo)
-  const app = proxyForPages(() => jsonReply(307, {}, { Location }))
+  const app = proxyForPages(() => jsonReply(307, {}, { Location }), 1_000)
   const url = await listen(
     createServer(toRequestListener(app, () => errorReply(500, 'bug'))),
   )

@@ -4,12 +4,12 @@ import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { realClock } from '../../part6/src/operation/http/transport.ts'
 import { ConsensusModule } from '../../part6/src/raft.ts'
 import { KeyValueService } from '../../part6/src/service.ts'
 import { toCommand } from '../../part6/src/sessions.ts'
 import { FileStorage, type SnapshotReader } from '../../part6/src/storage.ts'
 import { part } from '../../part6/test/lab.ts'
+import { realClock } from '../../server/src/http/transport.ts'
 import { silentLogger } from '../src/sim/simulator/index.ts'
 
 const VALUE_BYTES = 100

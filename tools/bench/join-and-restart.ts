@@ -2,9 +2,11 @@
  * Measures how long an empty server takes to catch up with two others over slow links,
  * from a snapshot or, in parts without snapshots, from the log. Also measures restarts.
  */
+
 import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { CliProcess } from '../../server/test/support/process-cluster.ts'
 import { freePorts } from '../src/live/processes/ports.ts'
 import { fetchStatus, fetchText } from '../src/live/processes/requests.ts'
 import { eventually } from './benchmark.ts'
@@ -18,13 +20,7 @@ import {
   ThrottledLinks,
 } from './catch-up.ts'
 import { measureKvLoad, startClients } from './children.ts'
-import {
-  ELECTION_TIMEOUT,
-  type KvCluster,
-  loadProcessCluster,
-  preloadKeys,
-  put,
-} from './clusters.ts'
+import { ELECTION_TIMEOUT, type KvCluster, preloadKeys, put } from './clusters.ts'
 import {
   formatColumns,
   formatInteger,
@@ -56,7 +52,6 @@ export async function measureJoin(part: string, sizeMb: number, bytesPerSecond: 
 
 /** Starts two servers, loads them with data, and sets up the links to a third. */
 async function startTrial(part: string, sizeMb: number) {
-  const { CliProcess } = await loadProcessCluster(part)
   const folder = mkdtempSync(join(tmpdir(), 'arrival-'))
   const ports = await freePorts(2 * SERVER_IDS.length)
   const addresses = SERVER_IDS.map((id) => `127.0.0.1:${ports[SERVER_IDS.length + id]}`)
@@ -70,7 +65,7 @@ async function startTrial(part: string, sizeMb: number) {
     const cluster = (await Promise.all(members)).join()
     const args = ['serve', '--id', `${self}`, '--cluster', cluster]
     args.push('--data', join(folder, `${self}`), '--election-timeout', ELECTION_TIMEOUT)
-    return new CliProcess(args)
+    return new CliProcess(args, undefined, '', part)
   }
   const processes = [await launch(0), await launch(1)]
   const findLeader = () =>

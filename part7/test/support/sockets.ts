@@ -1,69 +1,18 @@
 /** Real HTTP servers and clients, for scenarios that run in real time. */
-import { once } from 'node:events'
-import { createServer, type Server as HttpServer } from 'node:http'
-import type { AddressInfo } from 'node:net'
-import { type ClientEnvironment, realClock } from 'tools/simulator'
-import { createApp } from '../../../server/src/http/http.ts'
-import { toRequestListener } from '../../../server/src/http/listen.ts'
-import { createMetrics } from '../../../server/src/http/metrics.ts'
-import { errorReply } from '../../../server/src/http/reply.ts'
-import { HttpTransport } from '../../../server/src/http/transport.ts'
-import { Membership } from '../../../server/src/part7/cluster/membership.ts'
+import { Frontend, HttpTransport } from 'tools/http'
+import type { ClientEnvironment } from 'tools/simulator'
+import * as api from '../../src/api.ts'
 import type { Asked, Reply, SendOptions, Transport } from '../../src/client.ts'
+import type { KeyValueService } from '../../src/service.ts'
 import type { KeyValueNode } from '../lab.ts'
 import { REQUEST_TIMEOUT_MS } from './client.ts'
 
 export { Server } from '../../src/server.ts'
 
-/** The HTTP layer that serve.ts puts around a service, but in this process. */
-export class HttpFrontend {
-  private readonly server: HttpServer
-
-  /** @param addresses every server's address by ID, filled in as they start. */
-  constructor({ service, consensus }: KeyValueNode, addresses: Map<number, string>) {
-    const membership = new Membership({ clock: realClock, consensus: () => consensus })
-    const app = createApp({
-      service,
-      membership,
-      node: {
-        // Simulated configurations don't contain HTTP addresses.
-        httpOf: (id) => addresses.get(id),
-        status: () => ({ members: [...addresses].map(([id, http]) => ({ id, http })) }),
-        applied: () => [],
-        follow: () => () => {},
-        leaderHeardMsAgo: () => null,
-        whyNotReady: () => null,
-        setBlocked() {},
-        takeSnapshot: async () => 0,
-        openSnapshot: async () => null,
-      },
-      metrics: createMetrics({
-        service,
-        report: () => consensus.report(),
-        members: () => addresses.size,
-        now: realClock.now,
-      }),
-      allowed: { hosts: ['127.0.0.1'], origins: [] },
-    })
-    this.server = createServer(
-      toRequestListener(app, ({ message }) => errorReply(500, message)),
-    )
-  }
-
-  /** @returns the bound address. The default is any free port. */
-  async listen(address = '127.0.0.1:0'): Promise<string> {
-    this.server.listen(Number(address.split(':')[1]), '127.0.0.1')
-    await once(this.server, 'listening')
-    return `127.0.0.1:${(this.server.address() as AddressInfo).port}`
-  }
-
-  /** Drops waiting clients, as if the process had exited. */
-  async close(): Promise<void> {
-    if (!this.server.listening) return
-    const closed = once(this.server, 'close')
-    this.server.close()
-    this.server.closeAllConnections()
-    await closed
+/** The server program's HTTP layer around a service, but in this process. */
+export class HttpFrontend extends Frontend<KeyValueService> {
+  constructor(node: KeyValueNode, addresses: Map<number, string>) {
+    super(api, node, addresses)
   }
 }
 
@@ -99,7 +48,7 @@ export class FaultyHttpTransport implements Transport {
         // TCP delivers a duplicated packet only once.
         if (hasArrived) return
         hasArrived = true
-        const reply = await this.http.send(server, operation, options)
+        const reply: Reply = await this.http.send(server, operation, options)
         carry('back', to, () => finish(reply))
       })
     })

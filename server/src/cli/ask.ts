@@ -1,14 +1,13 @@
 /** Helpers that CLI commands use to send requests and parse the responses. */
 
-import { KeyValueClient, NotDone, UnknownOutcome } from '../../../part7/src/client.ts'
 import {
   classifyRequestError,
   HttpTransport,
   parseErrorBody,
   realClock,
 } from '../http/transport.ts'
-import type { AppliedChange } from '../node/status.ts'
-import { Admin } from '../part7/http/admin.ts'
+import type { AppliedChange } from '../node/applied.ts'
+import type { Client, Part } from '../part.ts'
 import { escapeInline, printError } from '../print.ts'
 import { readSecrets, type TlsFiles } from '../tls.ts'
 
@@ -20,11 +19,12 @@ export interface ClientCommandOptions extends TlsFiles {
 }
 
 export async function withClient<T>(
+  part: Part,
   { server, timeout, ...files }: ClientCommandOptions,
-  work: (client: KeyValueClient) => Promise<T>,
+  work: (client: Client) => Promise<T>,
 ): Promise<T> {
   const transport = new HttpTransport(readSecrets(files))
-  const client = new KeyValueClient({
+  const client = new part.client.KeyValueClient({
     servers: server,
     transport,
     clock: realClock,
@@ -39,27 +39,8 @@ export async function withClient<T>(
   }
 }
 
-export async function withAdmin<T>(
-  { server, timeout, ...files }: ClientCommandOptions,
-  work: (admin: Admin) => Promise<T>,
-): Promise<T> {
-  const transport = new HttpTransport(readSecrets(files))
-  const admin = new Admin({
-    servers: server,
-    transport,
-    signal: AbortSignal.timeout(timeout * 1000),
-    onRedirect: createRedirectReporter(),
-    onRetry: (reason) => printError(`retrying: ${reason}`),
-  })
-  try {
-    return await work(admin)
-  } finally {
-    await transport.close()
-  }
-}
-
 /** Reports each leader once, however many requests are redirected. */
-function createRedirectReporter(): (from: string, to: string) => void {
+export function createRedirectReporter(): (from: string, to: string) => void {
   let lastLeader = ''
   return (from, to) => {
     if (to !== lastLeader) printError(`${from} is not the leader; redirected to ${to}`)
@@ -69,6 +50,7 @@ function createRedirectReporter(): (from: string, to: string) => void {
 
 /** Sends a request to the first `--server` only, without redirects or retries. */
 export async function requestFromServer(
+  { client: { NotDone, UnknownOutcome } }: Part,
   { server: [server = ''], timeout, ...files }: ClientCommandOptions,
   method: 'GET' | 'POST',
   path: string,
@@ -92,6 +74,7 @@ export async function requestFromServer(
 
 /** @throws NotDone if the response isn't a JSON object. */
 export function parseResponse<T extends object>(
+  { client: { NotDone } }: Part,
   text: string,
   { server: [server] }: ClientCommandOptions,
 ): T {
@@ -104,12 +87,13 @@ export function parseResponse<T extends object>(
 
 /** The changes that one server has applied, optionally filtered by key. */
 export async function fetchAppliedChanges(
+  part: Part,
   options: ClientCommandOptions,
   key: string | undefined,
 ): Promise<AppliedChange[]> {
-  const text = await requestFromServer(options, 'GET', '/applied')
+  const text = await requestFromServer(part, options, 'GET', '/applied')
   const lines = text.split('\n').filter((line) => line !== '')
-  const changes = lines.map((line) => parseResponse<AppliedChange>(line, options))
+  const changes = lines.map((line) => parseResponse<AppliedChange>(part, line, options))
   return changes.filter((change) => key === undefined || change.key === key)
 }
 

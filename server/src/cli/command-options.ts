@@ -1,27 +1,24 @@
-/** Options and constants that several CLI commands share. */
-import { homedir } from 'node:os'
-import { join } from 'node:path'
+/** Options that several CLI commands share. */
 import type { Command } from 'commander'
-import { type Member, parseMember, parseMembers } from '../members.ts'
-import {
-  collectAddresses,
-  LOCAL_CLUSTER,
-  LOCAL_SERVERS,
-  parseSeconds,
-  parseWholeNumber,
-} from './options.ts'
+import type { Part } from '../part.ts'
+import { collectAddresses, LOCAL_SERVERS, parseSeconds } from './options.ts'
 
-/** Taken from this file's path, which includes the part even when compiled. */
-export const PART = /part\d+(?!.*part\d)/.exec(import.meta.dirname)?.[0] ?? ''
+/** The command line of one part, while its commands are being defined. */
+export interface Cli<P extends Part = Part> {
+  readonly program: Command
+  readonly part: P
+}
 
 /** Defines a command that sends a request to a server. */
 export function defineClientCommand(
-  program: Command,
+  { program, part }: Cli,
   usage: string,
   description: string,
   defaultTimeoutS = 5,
 ): Command {
-  return withTlsOptions(program.command(usage))
+  const command = program.command(usage)
+  if (part.HAS.tls) withTlsOptions(command)
+  return command
     .description(description)
     .option(
       '--server <address>',
@@ -43,47 +40,4 @@ export function withTlsOptions(command: Command): Command {
       '--token-file <file>',
       'bearer tokens, an alternative to client certificates',
     )
-}
-
-/** Options that identify a server and its data directory. */
-export interface ServerLocationOptions {
-  readonly id: number
-  readonly cluster: string
-  readonly address?: string
-  readonly data?: string
-}
-
-/** Defines a command that runs a server or works on its data directory. */
-export function defineServerCommand(
-  program: Command,
-  usage: string,
-  description: string,
-): Command {
-  return program
-    .command(usage)
-    .description(description)
-    .requiredOption('--id <n>', 'the server ID', parseWholeNumber)
-    .option(
-      '--cluster <list>',
-      'the initial members: ID=HOST:RAFTPORT/HTTPPORT,…',
-      LOCAL_CLUSTER,
-    )
-    .option('--address <address>', 'its own address, as HOST:RAFTPORT/HTTPPORT')
-    .option(
-      '--data <folder>',
-      `data directory (default: ~/.raft-tutorial/${PART}/HOST_PORT)`,
-    )
-}
-
-export function findOwnMember({
-  id,
-  cluster,
-  address,
-}: ServerLocationOptions): Member | undefined {
-  if (address) return parseMember(`${id}=${address}`)
-  return parseMembers(cluster).find((member) => member.id === id)
-}
-
-export function defaultDataDirectory({ raft }: Member): string {
-  return join(homedir(), '.raft-tutorial', PART, raft.replace(/[:[\]]+/g, '_'))
 }

@@ -1,13 +1,14 @@
 /** The CLI commands that read and write keys. */
+
 import { isUtf8 } from 'node:buffer'
 import { buffer } from 'node:stream/consumers'
 import type { Command } from 'commander'
-import type { Changed, KeyValueClient, ReadOptions } from '../../../part7/src/client.ts'
-import type { Condition } from '../../../part7/src/kv.ts'
 import { EXIT_NOT_DONE, UsageError } from '../errors.ts'
+import type { Condition } from '../http/protocol.ts'
+import type { Changed, ChangeOptions, Client, Part, ReadOptions } from '../part.ts'
 import { escapeInline, printDone, printError, printLine, printRaw } from '../print.ts'
 import { type ClientCommandOptions, withClient } from './ask.ts'
-import { defineClientCommand } from './command-options.ts'
+import { type Cli, defineClientCommand } from './command-options.ts'
 import { parseWholeNumber } from './options.ts'
 
 interface WriteCommandOptions extends ClientCommandOptions {
@@ -17,49 +18,46 @@ interface WriteCommandOptions extends ClientCommandOptions {
 
 interface ReadCommandOptions extends ClientCommandOptions {
   readonly stale: boolean
-  readonly follower: boolean
+  readonly follower?: boolean
 }
 
-export function addKeyCommands(program: Command): void {
+export function addKeyCommands(cli: Cli): void {
+  const { part } = cli
   defineWriteCommand(
-    program,
+    cli,
     'put <key> [value]',
     'set a key (at most 1,024 bytes); reads the value from stdin if omitted',
   ).action(
     async (key: string, value: string | undefined, options: WriteCommandOptions) => {
       const text = value ?? (await readStdin())
-      await runWrite(options, key, (client, requestOptions) =>
+      await runWrite(part, options, key, (client, requestOptions) =>
         client.put(key, text, requestOptions),
       )
     },
   )
 
-  defineWriteCommand(
-    program,
-    'append <key> [value]',
-    'append to the value of a key',
-  ).action(
+  defineWriteCommand(cli, 'append <key> [value]', 'append to the value of a key').action(
     async (key: string, value: string | undefined, options: WriteCommandOptions) => {
       const text = value ?? (await readStdin())
-      await runWrite(options, key, (client, requestOptions) =>
+      await runWrite(part, options, key, (client, requestOptions) =>
         client.append(key, text, requestOptions),
       )
     },
   )
 
-  defineWriteCommand(program, 'delete <key>', 'remove a key').action(
+  defineWriteCommand(cli, 'delete <key>', 'remove a key').action(
     async (key: string, options: WriteCommandOptions) => {
-      await runWrite(options, key, (client, requestOptions) =>
+      await runWrite(part, options, key, (client, requestOptions) =>
         client.delete(key, requestOptions),
       )
     },
   )
 
-  defineReadCommand(program, 'get <key>', 'print the value of a key')
+  defineReadCommand(cli, 'get <key>', 'print the value of a key')
     .option('--raw', 'print only the bytes of the value, without a newline', false)
     .action(
       async (key: string, options: ReadCommandOptions & { readonly raw: boolean }) => {
-        const found = await withClient(options, (client) =>
+        const found = await withClient(part, options, (client) =>
           client.get(key, toReadOptions(options)),
         )
         if (!found) return reportNotDone(`key not found: ${key}`)
@@ -69,7 +67,7 @@ export function addKeyCommands(program: Command): void {
     )
 
   defineReadCommand(
-    program,
+    cli,
     'list [prefix]',
     'print all keys with this prefix, and their values',
   )
@@ -81,7 +79,7 @@ export function addKeyCommands(program: Command): void {
           ...toReadOptions(options),
           ...(limit !== undefined && { limit }),
         }
-        const pairs = await withClient(options, (client) =>
+        const pairs = await withClient(part, options, (client) =>
           client.list(prefix, listOptions),
         )
         for (const pair of pairs) {
@@ -94,35 +92,36 @@ export function addKeyCommands(program: Command): void {
 
 function toReadOptions({ stale, follower }: ReadCommandOptions): ReadOptions {
   if (stale && follower) throw new UsageError('use --stale or --follower, not both')
-  return { consistency: stale ? 'stale' : follower ? 'follower' : 'linearizable' }
+  return { consistency: stale ? 'stale' : follower ? 'follower' : 'linearizable', stale }
 }
 
 /** Defines a command that reads keys. */
-function defineReadCommand(
-  program: Command,
-  usage: string,
-  description: string,
-): Command {
-  return defineClientCommand(program, usage, description)
-    .option('--stale', 'read local state, which may be out of date', false)
-    .option('--follower', 'linearizable read from a follower (ReadIndex)', false)
+function defineReadCommand(cli: Cli, usage: string, description: string): Command {
+  const command = defineClientCommand(cli, usage, description).option(
+    '--stale',
+    'read local state, which may be out of date',
+    false,
+  )
+  if (!cli.part.HAS.readIndex) return command
+  return command.option(
+    '--follower',
+    'linearizable read from a follower (ReadIndex)',
+    false,
+  )
 }
 
 /** Defines a command that writes a key. */
-function defineWriteCommand(
-  program: Command,
-  usage: string,
-  description: string,
-): Command {
-  return defineClientCommand(program, usage, description)
+function defineWriteCommand(cli: Cli, usage: string, description: string): Command {
+  return defineClientCommand(cli, usage, description)
     .option('--if-version <n>', 'only if the key has this version', parseWholeNumber)
     .option('--if-absent', 'only if the key does not exist')
 }
 
 async function runWrite(
+  part: Part,
   options: WriteCommandOptions,
   key: string,
-  work: (client: KeyValueClient, requestOptions: { if?: Condition }) => Promise<Changed>,
+  work: (client: Client, requestOptions: ChangeOptions) => Promise<Changed>,
 ): Promise<void> {
   const { ifVersion, ifAbsent } = options
   if (ifVersion !== undefined && ifAbsent) {
@@ -131,7 +130,9 @@ async function runWrite(
   const condition: Condition | null =
     ifVersion !== undefined ? { version: ifVersion } : ifAbsent ? { absent: true } : null
   const requestOptions = condition ? { if: condition } : {}
-  const result = await withClient(options, (client) => work(client, requestOptions))
+  const result = await withClient(part, options, (client) =>
+    work(client, requestOptions),
+  )
   const { held, version, previous } = result
   const json = options.json && JSON.stringify({ key, ...result })
   if (held && version !== null) {

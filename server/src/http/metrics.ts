@@ -1,7 +1,8 @@
 /** Prometheus metrics, served at GET /metrics. */
+
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client'
-import type { Report } from '../../../part7/src/messages.ts'
-import type { Answer, KeyValueService } from '../../../part7/src/service.ts'
+import type { Gauges, Report } from '../part.ts'
+import type { Answer } from './protocol.ts'
 import { type Reply, textReply } from './reply.ts'
 
 export interface Metrics {
@@ -15,10 +16,10 @@ const BUCKETS_S = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0
 const BATCH_SIZE = 256
 
 export interface MetricsOptions {
-  readonly service: KeyValueService
+  readonly service: { gauge(): Gauges }
   readonly report: () => Report
-  /** The number of members of the cluster. */
-  readonly members: () => number
+  /** The number of members of the cluster, if it can change. */
+  readonly members?: () => number | undefined
   /** Milliseconds since an arbitrary starting point. */
   readonly now: () => number
   /** Leaves out the process's metrics, whose monitors can never be stopped. */
@@ -28,7 +29,7 @@ export interface MetricsOptions {
 export function createMetrics({
   service,
   report,
-  members,
+  members = () => undefined,
   now,
   isEmbedded,
 }: MetricsOptions): Metrics {
@@ -48,7 +49,11 @@ export function createMetrics({
     buckets: BUCKETS_S,
     registers,
   })
-  const gauges: readonly [name: string, help: string, value: () => number][] = [
+  const gauges: readonly [
+    name: string,
+    help: string,
+    value: () => number | undefined,
+  ][] = [
     ['raft_term', 'Current term', () => report().term],
     [
       'raft_is_leader',
@@ -81,12 +86,14 @@ export function createMetrics({
     ],
   ]
   for (const [name, help, value] of gauges) {
+    // The part lacks the feature.
+    if (value() === undefined) continue
     new Gauge({
       name,
       help,
       registers,
       collect() {
-        this.set(value())
+        this.set(value() as number)
       },
     })
   }

@@ -5,7 +5,6 @@
  */
 import type { SecureContextOptions } from 'node:tls'
 import { Client } from 'undici'
-import { MAX_VALUE_BYTES } from '../../../part7/src/kv.ts'
 import {
   type Headers,
   type HttpApp,
@@ -25,9 +24,13 @@ const REQUEST_HEADERS = /^(content-type|if-match|if-none-match|idempotency-key|p
 const HOP_BY_HOP_PATTERN = /^(connection|keep-alive|transfer-encoding)$/
 
 /** Follows the app's redirects for pages. Check origin and identity before this runs. */
-export function proxyForPages(app: HttpApp, credentials?: () => Credentials): HttpApp {
+export function proxyForPages(
+  app: HttpApp,
+  maxBodyBytes: number,
+  credentials?: () => Credentials,
+): HttpApp {
   const proxy: HttpApp = async (incoming, outgoing) => {
-    const chunks = recordBody(incoming)
+    const chunks = recordBody(incoming, maxBodyBytes)
     const reply = await app(incoming, outgoing)
     const { Location } = reply.headers
     if (reply.status !== 307 || Location === undefined) return reply
@@ -43,12 +46,12 @@ export function proxyForPages(app: HttpApp, credentials?: () => Credentials): Ht
 }
 
 /** Copies the body as the app reads it. The app rejects one that exceeds the limit. */
-function recordBody(incoming: Incoming): readonly Buffer[] {
+function recordBody(incoming: Incoming, maxBytes: number): readonly Buffer[] {
   const chunks: Buffer[] = []
   let bytes = 0
   incoming.on('data', (chunk: Buffer) => {
     bytes += chunk.length
-    if (bytes <= MAX_VALUE_BYTES) chunks.push(chunk)
+    if (bytes <= maxBytes) chunks.push(chunk)
   })
   return chunks
 }

@@ -1,10 +1,8 @@
 /** Builds HTTP replies from the outcomes of operations. */
+
 import { Readable } from 'node:stream'
 import { TLSSocket } from 'node:tls'
-import { holds, type Operation, tooLong } from '../../../part7/src/kv.ts'
-import type { Answer } from '../../../part7/src/service.ts'
-import type { Request, Result } from '../../../part7/src/sessions.ts'
-import type { MembershipResponse } from '../part7/cluster/membership.ts'
+import type { AnyRequest, AnyResult, Failure, Result } from './protocol.ts'
 import {
   type Incoming,
   type Outgoing,
@@ -23,6 +21,14 @@ export interface Reply {
 
 /** A function from a request to its reply. */
 export type HttpApp = (incoming: Incoming, outgoing: Outgoing) => Reply | Promise<Reply>
+
+export type Handler = (call: RequestContext) => Reply | Promise<Reply>
+
+/** Keyed by HTTP method. */
+export type Handlers = Readonly<Record<string, Handler>>
+
+/** Keyed by path. A path that ends with a slash matches as a prefix. */
+export type Routes = Readonly<Record<string, Handlers>>
 
 /** @param type the Content-Type. */
 export function textReply(
@@ -47,20 +53,8 @@ export function errorReply(status: number, reason: string, headers?: Headers): R
 /** In seconds. Most elections finish sooner, so a retry may well succeed. */
 export const RETRY_AFTER = { 'Retry-After': '1' }
 
-export function outcomeToReply(
-  call: RequestContext,
-  request: Request | Operation,
-  response: Answer,
-  httpOf: HttpAddressLookup,
-): Reply {
-  if (response.outcome === 'done') return resultToReply(call, request, response.result)
-  return failureToReply(call, response, httpOf)
-}
-
 /** Looks up a server's HTTP address (host:port). */
 export type HttpAddressLookup = (id: number) => string | undefined
-
-type Failure = Exclude<Answer | MembershipResponse, { outcome: 'done' }>
 
 export function failureToReply(
   call: RequestContext,
@@ -70,7 +64,7 @@ export function failureToReply(
   const { outcome, reason } = response
   const body = { error: reason, outcome }
   if (outcome === 'unknown') return jsonReply(504, body)
-  if ('isFinal' in response && response.isFinal) return jsonReply(409, body)
+  if (response.isFinal) return jsonReply(409, body)
   const { leaderId } = response
   const address = leaderId === null ? undefined : httpOf(leaderId)
   if (address === undefined) {
@@ -90,9 +84,10 @@ const PREFERS_MINIMAL = /(?:^|,)\s*return\s*=\s*("?)minimal\1\s*(?:[,;]|$)/i
 /** An operation or a kind of result that you add is sent whole, as JSON. */
 export function resultToReply(
   call: RequestContext,
-  request: Request | Operation,
-  result: Result,
+  request: AnyRequest,
+  anyResult: AnyResult,
 ): Reply {
+  const result = anyResult as Result
   if (ABRIDGED_KINDS.includes(result.kind) && !KEY_OPERATIONS.includes(request.op))
     return jsonReply(200, result)
   switch (result.kind) {
@@ -113,7 +108,10 @@ export function resultToReply(
     case 'mismatch':
       return preconditionFailed(result.version)
     case 'too long':
-      return jsonReply(413, { error: tooLong(result.bytes), bytes: result.bytes })
+      return jsonReply(413, {
+        error: call.kv.tooLong(result.bytes),
+        bytes: result.bytes,
+      })
     case 'registered': {
       const Location = `/sessions/${result.client}`
       return jsonReply(201, { client: result.client }, { Location })
@@ -143,7 +141,7 @@ export function resultToReply(
 /** Returns null if a GET's preconditions hold for this version (RFC 9110, §13.2.2). */
 function checkPreconditions(call: RequestContext, version: number | null): Reply | null {
   const { if: condition } = parseCondition(call)
-  if (!condition || holds(condition, version)) return null
+  if (!condition || call.kv.holds(condition, version)) return null
   if (version === null || call.incoming.headers['if-match'])
     return preconditionFailed(version)
   return { status: 304, headers: etagHeader(version), body: null }

@@ -1,11 +1,11 @@
 /** Parses HTTP requests, and rejects anything malformed. */
+
 import { Buffer, isUtf8 } from 'node:buffer'
 import type { IncomingMessage } from 'node:http'
 import type { Readable } from 'node:stream'
-import { type Condition, MAX_VALUE_BYTES, tooLong } from '../../../part7/src/kv.ts'
-import type { Consistency } from '../../../part7/src/service.ts'
-import type { OperationNumber } from '../../../part7/src/sessions.ts'
 import { UsageError } from '../errors.ts'
+import type { Features } from '../part.ts'
+import type { Condition, Consistency, OperationNumber, StoreRules } from './protocol.ts'
 
 /** The parts of a request that the service uses. */
 export type Incoming = Readable &
@@ -22,6 +22,7 @@ export interface RequestContext {
   /** Still percent-encoded, because a URL parser would turn `/kv/%2E%2E` into `/`. */
   readonly path: string
   readonly query: string
+  readonly kv: StoreRules
 }
 
 /** Rejects a request with the given HTTP status. */
@@ -81,15 +82,14 @@ export function parseLimit(limit: string | undefined): { limit?: number } {
   throw new HttpError(400, `limit must be a positive integer, not ${limit}`)
 }
 
-const CONSISTENCIES = ['linearizable', 'follower', 'stale'] as const
-
-export function parseConsistency(requested = 'linearizable'): Consistency | 'stale' {
-  const consistency = CONSISTENCIES.find((candidate) => candidate === requested)
-  if (consistency) return consistency
-  throw new HttpError(
-    400,
-    `consistency must be one of ${CONSISTENCIES.join(', ')}, not ${requested}`,
-  )
+export function parseConsistency(
+  has: Features,
+  requested = 'linearizable',
+): Consistency {
+  if (requested === 'linearizable' || requested === 'stale') return requested
+  if (requested === 'follower' && has.readIndex) return requested
+  const names = `linearizable, ${has.readIndex ? 'follower, ' : ''}stale`
+  throw new HttpError(400, `consistency must be one of ${names}, not ${requested}`)
 }
 
 export function parseClientId({ path }: RequestContext): number {
@@ -202,7 +202,8 @@ function parseEntityTags(list: string, header: string): Condition {
 }
 
 /** @throws HttpError if the body is too long or isn't UTF-8. */
-export function readBody({ incoming }: RequestContext): Promise<string> {
+export function readBody({ incoming, kv }: RequestContext): Promise<string> {
+  const { MAX_VALUE_BYTES, tooLong } = kv
   const { headers } = incoming
   const encoding = headers['content-encoding'] ?? 'identity'
   if (encoding.toLowerCase() !== 'identity') {

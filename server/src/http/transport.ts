@@ -1,12 +1,22 @@
 /** A client's real-world dependencies: an HTTP transport and a clock. */
+
 import { StringDecoder } from 'node:string_decoder'
 import { Agent, type Dispatcher } from 'undici'
-import type { Asked, Reply, SendOptions, Transport } from '../../../part7/src/client.ts'
-import type { Condition, Pair } from '../../../part7/src/kv.ts'
-import type { Clock } from '../../../part7/src/messages.ts'
-import type { OperationNumber, Result } from '../../../part7/src/sessions.ts'
-import type { MembershipView } from '../part7/cluster/membership.ts'
+import type { Member } from '../members.ts'
+import type { Clock } from '../part.ts'
 import type { TlsSecrets } from '../tls.ts'
+import type {
+  AnyRequest,
+  ClientFailure,
+  ClientReply,
+  ClientTransport,
+  Condition,
+  OperationNumber,
+  Pair,
+  Request,
+  Result,
+  SendOptions,
+} from './protocol.ts'
 
 /** A monotonic clock, in milliseconds since the process started. */
 export const realClock: Clock = {
@@ -38,7 +48,7 @@ export interface HttpRequest {
 }
 
 /** Servers are addressed by host:port. */
-export class HttpTransport implements Transport {
+export class HttpTransport implements ClientTransport {
   private readonly agent: Agent
   private readonly scheme: 'http' | 'https'
   private readonly headers: Readonly<Record<string, string>>
@@ -58,25 +68,31 @@ export class HttpTransport implements Transport {
       tokens[0] === undefined ? {} : { Authorization: `Bearer ${tokens[0]}` }
   }
 
-  async send(
+  async send<R = Result>(
     server: string,
-    operation: Asked,
-    { signal, onProgress, consistency }: SendOptions,
-  ): Promise<Reply> {
+    asked: AnyRequest | Request,
+    {
+      signal,
+      onProgress,
+      stale,
+      consistency = stale ? 'stale' : 'linearizable',
+    }: SendOptions,
+  ): Promise<ClientReply<R>> {
+    const operation = asked as Request
     const request = toHttpRequest(operation, consistency)
     try {
       const response = await this.request(server, request, signal)
-      return await readReply(response, operation, onProgress)
+      return (await readReply(response, operation, onProgress)) as ClientReply<R>
     } catch (error) {
       return classifyRequestError(error as Error & { code?: string }, server, signal)
     }
   }
 
   async servers(server: string): Promise<readonly string[]> {
-    const request = { method: 'GET', path: '/members' } as const
+    const request = { method: 'GET', path: '/status' } as const
     const signal = AbortSignal.timeout(DISCOVERY_TIMEOUT_MS)
     const response = await this.request(server, request, signal)
-    const { members } = (await response.body.json()) as MembershipView
+    const { members } = (await response.body.json()) as { members: Member[] }
     return members.map(({ http }) => http)
   }
 
@@ -102,7 +118,7 @@ export class HttpTransport implements Transport {
   }
 }
 
-function toHttpRequest(operation: Asked, consistency: string): HttpRequest {
+function toHttpRequest(operation: Request, consistency: string): HttpRequest {
   if (operation.op === 'register') return { method: 'POST', path: '/sessions' }
   if (operation.op === 'keep')
     return { method: 'POST', path: `/sessions/${operation.client}` }
@@ -116,9 +132,7 @@ function toHttpRequest(operation: Asked, consistency: string): HttpRequest {
   }
   const headers = {
     ...(operation.if && conditionHeaders(operation.if)),
-    ...('session' in operation &&
-      operation.session &&
-      idempotencyHeader(operation.session)),
+    ...(operation.session && idempotencyHeader(operation.session)),
   }
   const isDefaultRead = operation.op !== 'get' || consistency === 'linearizable'
   const query = isDefaultRead ? '' : `?consistency=${consistency}`
@@ -151,9 +165,9 @@ function conditionHeaders(condition: Condition): Record<string, string> {
 /** Translates a server's response. Reads the whole body to free the connection. */
 async function readReply(
   { statusCode, headers, body }: Response,
-  operation: Asked,
+  operation: Request,
   onProgress?: () => void,
-): Promise<Reply> {
+): Promise<ClientReply> {
   const chunks = decodeBody(body, onProgress)
   if (statusCode === 200 && operation.op === 'list')
     return done({ kind: 'listed', pairs: await readPairs(chunks) })
@@ -206,15 +220,19 @@ async function readPairs(chunks: AsyncIterable<string>): Promise<Pair[]> {
   return partialLine === '' ? pairs : [...pairs, JSON.parse(partialLine)]
 }
 
-function done(result: Result): Reply {
+function done(result: Result): ClientReply {
   return { outcome: 'done', result }
 }
 
-function canReturnAbsent({ op }: Asked): boolean {
+function canReturnAbsent({ op }: Request): boolean {
   return op === 'get' || op === 'delete'
 }
 
-function parseResult(text: string, headers: Response['headers'], { op }: Asked): Result {
+function parseResult(
+  text: string,
+  headers: Response['headers'],
+  { op }: Request,
+): Result {
   if (op === 'register') return { kind: 'registered', ...JSON.parse(text) }
   if (op === 'keep') return { kind: 'kept' }
   if (op === 'get') {
@@ -257,7 +275,7 @@ export function classifyRequestError(
   error: Error & { readonly code?: string; readonly syscall?: string },
   server: string,
   signal: AbortSignal,
-): Exclude<Reply, { outcome: 'done' }> {
+): ClientFailure {
   if (error instanceof RangeError) throw error
   // The same errors can also end an open connection, after the request was sent.
   const wasOpen = error.syscall === 'read' || error.syscall === 'write'

@@ -1,28 +1,30 @@
 /** Runs a server as a process: logging, signals and shutdown. */
-import * as grpc from '@grpc/grpc-js'
 import { type Logger, pino } from 'pino'
 import pretty from 'pino-pretty'
-import { StorageError } from '../../../part7/src/storage.ts'
-import {
-  type KeyValueServer,
-  type ServeOptions,
-  startServer,
-} from '../part7/node/serve.ts'
+import { isPartError } from '../errors.ts'
 import { escapeControls, flushErrors } from '../print.ts'
 
-const EXIT_FAILED = 1
+export const EXIT_FAILED = 1
 /** How long a clean exit waits for a reader of the log that has fallen behind. */
 const LOG_FLUSH_TIMEOUT_MS = 200
 
-/** Runs a server until a signal or a failure ends the process. @throws StartError */
-export async function runServer(
-  options: Omit<ServeOptions, 'logger' | 'onRemoved'>,
+interface RunningServer {
+  stop(): Promise<void>
+  /** Transfers leadership, if the part can. */
+  handOver?(): Promise<void>
+}
+
+/**
+ * Runs a server until a signal, a failure or a call of `shutDown` ends the process.
+ *
+ * @throws StartError
+ */
+export async function runProcess<Server extends RunningServer>(
   isJson: boolean,
-): Promise<void> {
-  // We report failures ourselves. The setting is global, so an embedded server leaves it.
-  grpc.setLogVerbosity(grpc.logVerbosity.NONE)
+  start: (logger: Logger, shutDown: (exitCode: number) => void) => Promise<Server>,
+): Promise<Server> {
   const logger = createLogger(isJson)
-  let server: KeyValueServer | null = null
+  let server: Server | null = null
   let isShuttingDown = false
   const shutDown = async (exitCode: number, beforeStop?: () => Promise<void>) => {
     process.exitCode ||= exitCode
@@ -37,7 +39,8 @@ export async function runServer(
   }
   process.once('uncaughtException', (error) => {
     // Shut down cleanly on a disk failure, so waiting clients still get "unknown".
-    if (error instanceof StorageError) logger.fatal(`${error.message}; shutting down`)
+    if (isPartError(error, 'StorageError'))
+      logger.fatal(`${error.message}; shutting down`)
     else logger.fatal(error)
     shutDown(EXIT_FAILED)
   })
@@ -45,26 +48,11 @@ export async function runServer(
     process.once(signal, () => {
       logger.info({ signal }, `received ${signal}; shutting down`)
       // Transfer leadership, or clients would have to wait for an election timeout.
-      shutDown(0, () => server?.handOver() ?? Promise.resolve())
+      shutDown(0, () => server?.handOver?.() ?? Promise.resolve())
     })
   }
-  // One reload at a time, so that older files can't replace newer ones.
-  let reloading = Promise.resolve()
-  if (options.tls) {
-    process.on('SIGHUP', () => {
-      reloading = reloading.then(() => server?.renewSecrets())
-    })
-  }
-  const onRemoved = () => {
-    logger.info('removed from the cluster; shutting down')
-    shutDown(0)
-  }
-  const onRejected = (error: Error) => {
-    logger.fatal(error.message)
-    shutDown(EXIT_FAILED)
-  }
-  server = await startServer({ ...options, logger, onRemoved, onRejected })
-  server.join().catch(() => {}) // `onRejected` has reported it.
+  server = await start(logger, shutDown)
+  return server
 }
 
 /** Logs to stderr: readable text in a terminal, otherwise one JSON object per line. */

@@ -1,36 +1,43 @@
 /** Tracks the state of a server and its peers, for operators. */
 import type { Logger } from 'pino'
-import type {
-  AppendEntriesArgs,
-  AppendEntriesReply,
-  AppliedEntry,
-} from '../../../part7/src/messages.ts'
-import type { ConsensusModule } from '../../../part7/src/raft.ts'
-import type { Message } from '../../../part7/src/server.ts'
-import type { KeyValueService } from '../../../part7/src/service.ts'
-import { type Entry, toEntry } from '../../../part7/src/sessions.ts'
 import { realClock } from '../http/transport.ts'
-import type { StoredIdentity } from '../part7/cluster/identity.ts'
-import type { Membership } from '../part7/cluster/membership.ts'
-
-/** A log entry that writes to the store, as opposed to one that manages a session. */
-export type AppliedChange = { readonly index: number; readonly term: number } & Exclude<
-  Entry,
-  { op: 'register' | 'keep' }
->
+import type { Member } from '../members.ts'
+import type { Gauges, Part, Report } from '../part.ts'
+import { type AppliedChange, toAppliedChange } from './applied.ts'
 
 /** A ready server has heard from its leader within this time. */
-const MAX_SILENCE_MS = 1_000
+export const MAX_SILENCE_MS = 1_000
 /** A ready server is at most this far behind its leader. */
 const MAX_LAG_ENTRIES = 1_000
 
+/** What is tracked of a ConsensusModule. */
+export interface Consensus {
+  readonly log: readonly { readonly term: number; readonly command: string | null }[]
+  readonly lastApplied: number
+  readonly nextIndex: ReadonlyMap<number, number>
+  readonly matchIndex: ReadonlyMap<number, number>
+  /** Only with ReadIndex. */
+  readonly reads?: { readonly confirmed: { readonly beganAt: number } }
+  report(): Report
+}
+
+/** An AppendEntries without entries, or its reply. */
+export interface Heartbeat {
+  readonly kind: 'request' | 'reply'
+  readonly from: number
+  readonly args: object
+}
+
+interface HeartbeatReply {
+  readonly success: boolean
+  readonly conflictTerm?: number
+  readonly conflictIndex?: number
+}
+
 export interface StatusOptions {
-  readonly consensus: () => ConsensusModule
-  readonly service: KeyValueService
-  readonly membership: Membership
-  readonly identity: StoredIdentity
-  /** The address where this server listens for its peers. */
-  readonly raftAddress?: () => string
+  readonly part: Part
+  readonly consensus: () => Consensus
+  readonly service: { gauge(): Gauges }
   readonly logger: Logger
 }
 
@@ -50,42 +57,30 @@ export class StatusTracker {
   }
 
   /** Records a heartbeat or a heartbeat reply. */
-  noteHeartbeat({ kind, from, args }: Message): void {
+  noteHeartbeat({ kind, from, args }: Heartbeat): void {
     this.heardAt.set(from, realClock.now())
-    if (kind === 'reply') this.detectLostEntries(from, args as AppendEntriesReply)
-    else this.trackProgress(args as AppendEntriesArgs)
+    if (kind === 'reply') this.detectLostEntries(from, args as HeartbeatReply)
+    else this.trackProgress(args as { leaderCommit: number })
   }
 
   /** The body of `GET /status`. */
-  report(isBlocked: boolean): object {
-    const { service, membership, identity } = this.options
-    const { leaderId, firstLogIndex, lastLogIndex, isLeader, ...report } =
-      this.consensus.report()
-    const { peers, log, base } = this.consensus
-    const { members, learner, removed } = membership.view()
-    const { unstarted = [] } = this.consensus.configurations.latest.configuration
-    const serviceStats = service.gauge()
+  report(isBlocked: boolean, members: readonly Member[], peerIds: readonly number[]) {
+    const {
+      leaderId,
+      firstLogIndex = 1,
+      lastLogIndex,
+      isLeader,
+      ...report
+    } = this.consensus.report()
     return {
       ...report,
       leader: leaderId,
-      cluster: identity.cluster,
       log: { first: firstLogIndex, last: lastLogIndex },
-      lastLogTerm: log.at(-1)?.term ?? base.term,
       blocked: isBlocked,
-      ...serviceStats,
-      clients: serviceStats.clients + membership.clients,
+      ...this.options.service.gauge(),
       members,
-      learner,
-      removed,
-      unstarted: unstarted.filter((id) => !removed.includes(id)),
-      raft: this.options.raftAddress?.(),
-      peers: peers.map(({ id }) => ({ id, ...this.peerStatus(id, isLeader) })),
+      peers: peerIds.map((id) => ({ id, ...this.peerStatus(id, isLeader) })),
     }
-  }
-
-  /** The best target for a leadership transfer: responsive and most up to date. */
-  successor(): number | null {
-    return this.consensus.changes.successor(MAX_SILENCE_MS)
   }
 
   /** Milliseconds since the last contact with the leader, or null if none is known. */
@@ -93,8 +88,8 @@ export class StatusTracker {
     const { isLeader, leaderId } = this.consensus.report()
     if (leaderId === null) return null
     // For the leader itself, use the last time a quorum confirmed its leadership.
-    const { confirmed } = this.consensus.reads
-    const heardAt = isLeader ? confirmed.beganAt : this.heardAt.get(leaderId)
+    const reads = this.options.part.HAS.readIndex ? this.consensus.reads : undefined
+    const heardAt = isLeader ? reads?.confirmed.beganAt : this.heardAt.get(leaderId)
     if (heardAt === undefined || heardAt === Number.NEGATIVE_INFINITY) return null
     return realClock.now() - heardAt
   }
@@ -110,15 +105,16 @@ export class StatusTracker {
 
   /** The applied changes that are still in the log, in order. */
   *applied(): Iterable<AppliedChange> {
-    const { log, base, lastApplied } = this.consensus
-    for (let index = base.index + 1; index <= lastApplied; index += 1) {
-      const entry = log[index - 1 - base.index]
-      const change = entry && toAppliedChange({ index, ...entry })
+    const { log, lastApplied } = this.consensus
+    const { firstLogIndex = 1 } = this.consensus.report()
+    for (let index = firstLogIndex; index <= lastApplied; index += 1) {
+      const entry = log[index - firstLogIndex]
+      const change = entry && toAppliedChange(this.options.part, { index, ...entry })
       if (change) yield change
     }
   }
 
-  private get consensus(): ConsensusModule {
+  private get consensus(): Consensus {
     return this.options.consensus()
   }
 
@@ -136,7 +132,7 @@ export class StatusTracker {
     }
   }
 
-  private trackProgress({ leaderCommit }: AppendEntriesArgs): void {
+  private trackProgress({ leaderCommit }: { leaderCommit: number }): void {
     const { lastApplied } = this.consensus
     const isStuck = lastApplied < this.leaderCommit && lastApplied === this.progress.to
     if (!isStuck) this.progress = { to: lastApplied, at: realClock.now() }
@@ -146,7 +142,7 @@ export class StatusTracker {
   /** Reports a follower that is missing an entry it had acknowledged. */
   private detectLostEntries(
     from: number,
-    { success, conflictTerm = 0, conflictIndex = 0 }: AppendEntriesReply,
+    { success, conflictTerm = 0, conflictIndex = 0 }: HeartbeatReply,
   ) {
     if (success || conflictIndex === 0 || this.peersWithLostEntries.has(from)) return
     const matchIndex = this.consensus.matchIndex.get(from) ?? 0
@@ -158,20 +154,12 @@ export class StatusTracker {
     if (conflictTerm > 0 && conflictTerm === term) return
     this.peersWithLostEntries.add(from)
     const problem = `server ${from} lost acknowledged entries from ${conflictIndex}`
-    this.options.logger.error(
-      `${problem}; remove it, then add it with a new ID and an empty data directory`,
-    )
+    const { part, logger } = this.options
+    const advice = part.HAS.membership
+      ? 'remove it, then add it with a new ID and an empty data directory'
+      : 'stop it, and the others will continue without it'
+    logger.error(`${problem}; ${advice}`)
   }
-}
-
-export function toAppliedChange({
-  index,
-  term,
-  command,
-}: AppliedEntry): AppliedChange | null {
-  const entry = command === null ? null : toEntry(command)
-  if (!entry || entry.op === 'register' || entry.op === 'keep') return null
-  return { index, term, ...entry }
 }
 
 /** Why a server shouldn't receive requests now, or null if it's ready. */

@@ -1,4 +1,5 @@
 /** Shared setup for the http-*.test.ts files, which call the app without a socket. */
+
 import { EventEmitter } from 'node:events'
 import { Socket } from 'node:net'
 import { Readable } from 'node:stream'
@@ -8,10 +9,10 @@ import type { Member, OnOutcome } from '../../../part7/src/messages.ts'
 import type { Limits } from '../../../part7/src/service.ts'
 import { toCommand } from '../../../part7/src/sessions.ts'
 import { SingleServer } from '../../../part7/test/support/single-server.ts'
-import { createApp, type ServerControls } from '../../src/http/http.ts'
 import { createMetrics } from '../../src/http/metrics.ts'
 import type { HttpApp, Reply } from '../../src/http/reply.ts'
 import { Membership } from '../../src/part7/cluster/membership.ts'
+import { type ClusterHttpOptions, createClusterApp } from '../../src/part7/http/app.ts'
 
 export interface HttpFixtureOptions {
   /** Accepted bearer tokens. Omit to disable authentication. */
@@ -104,7 +105,7 @@ export class HttpFixture {
     const { service, consensus, clock } = this.single
     if (leaderId === undefined) this.single.elect()
     this.initialLastIndex = consensus.report().lastLogIndex
-    const node: ServerControls = {
+    const node: ClusterHttpOptions['node'] = {
       httpOf: (id) => ([0, 1, 2].includes(id) ? `127.0.0.1:800${id}` : undefined),
       status: () => ({ id: 0 }),
       applied: () => [{ index: 1 }, { index: 2 }],
@@ -131,7 +132,7 @@ export class HttpFixture {
       rejectionReason: ({ raft }) =>
         raft.startsWith('8.8.8.8') ? 'not on loopback' : null,
     })
-    this.app = createApp({
+    this.app = createClusterApp({
       service,
       membership: this.membership,
       node,

@@ -1,4 +1,4 @@
-/** Runs servers as separate processes, the way `./raft.sh part7 serve` starts them. */
+/** Runs servers as separate processes, the way `./raft.sh PART serve` starts them. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -11,7 +11,10 @@ import { request } from 'undici'
 import { formatMember, type Member } from '../../src/members.ts'
 
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url))
-const MAIN = fileURLToPath(new URL('../../src/cli/program.ts', import.meta.url))
+const DEFAULT_PART = 'part7'
+
+/** Timeouts long enough that the leader survives on a busy machine. */
+export const STABLE_LEADER = ['--election-timeout', '1500-3000', '--timeout', '20']
 
 /** How often and for how long `eventually` polls. */
 const POLL_INTERVAL_MS = 20
@@ -45,9 +48,9 @@ export interface ExitResult {
 }
 
 /** The same arguments that raft.sh uses. */
-const NODE_ARGS = ['--max-semi-space-size=64', START_SCRIPT, MAIN]
+const NODE_ARGS = ['--max-semi-space-size=64', START_SCRIPT]
 
-/** One run of this part's CLI, as a child process. */
+/** One run of a part's CLI, as a child process. */
 export class CliProcess {
   readonly ended: Promise<ExitResult>
   private readonly child: ChildProcess
@@ -58,8 +61,13 @@ export class CliProcess {
    * @param fileLimitKiB the maximum size of any file that it writes.
    * @param redirects in bash's syntax. They apply only along with a limit.
    */
-  constructor(args: readonly string[], fileLimitKiB?: number, redirects = '') {
-    const nodeCommand = [process.execPath, ...NODE_ARGS, ...args]
+  constructor(
+    args: readonly string[],
+    fileLimitKiB?: number,
+    redirects = '',
+    part = DEFAULT_PART,
+  ) {
+    const nodeCommand = [process.execPath, ...NODE_ARGS, join(ROOT, part), ...args]
     const script = `ulimit -f ${fileLimitKiB}; exec "$0" "$@" ${redirects}`
     const ulimitPrefix = ['bash', '-c', script]
     const [command = '', ...rest] =
@@ -109,14 +117,21 @@ const spawnedCommands = new Set<string>()
  * one only the first time, to check how they exit, and then run in the test's process,
  * which takes milliseconds.
  */
-export async function run(...args: readonly string[]): Promise<ExitResult> {
-  const [commandName = ''] = args
-  if (commandName === 'serve' || !spawnedCommands.has(commandName)) {
-    spawnedCommands.add(commandName)
-    return new CliProcess(args).ended
+export async function runPart(
+  part: string,
+  args: readonly string[],
+): Promise<ExitResult> {
+  const command = `${part} ${args[0]}`
+  if (args[0] === 'serve' || !spawnedCommands.has(command)) {
+    spawnedCommands.add(command)
+    return new CliProcess(args, undefined, '', part).ended
   }
-  const { exitCode, stdout, stderr } = await runHere(MAIN, ...args)
+  const { exitCode, stdout, stderr } = await runHere(`server/bin/${part}.ts`, ...args)
   return { code: exitCode, signal: null, output: stdout, errors: stderr }
+}
+
+export function run(...args: readonly string[]): Promise<ExitResult> {
+  return runPart(DEFAULT_PART, args)
 }
 
 /** Polls until the result isn't null. @throws on timeout. */
@@ -139,15 +154,17 @@ export class ProcessCluster {
   members: readonly Member[]
   /** The value of `--cluster`. */
   readonly memberList: string
-  private readonly directory = mkdtempSync(join(tmpdir(), 'raft-part7-'))
+  private readonly directory = mkdtempSync(join(tmpdir(), 'raft-servers-'))
   private readonly processes = new Map<number, CliProcess>()
   /** Servers that joined later, keyed by ID. */
   private readonly joinedMembers = new Map<number, Member>()
   private readonly args: readonly string[]
+  readonly part: string
 
   static async start(
     size: number,
     args: readonly string[] = [],
+    part = DEFAULT_PART,
   ): Promise<ProcessCluster> {
     const ports = await freePorts(2 * size)
     const members = Array.from({ length: size }, (_, id) => ({
@@ -155,7 +172,7 @@ export class ProcessCluster {
       raft: `127.0.0.1:${ports[2 * id]}`,
       http: `127.0.0.1:${ports[2 * id + 1]}`,
     }))
-    const cluster = new ProcessCluster(members, args)
+    const cluster = new ProcessCluster(members, args, part)
     try {
       for (const id of cluster.ids) cluster.launch(id)
       await cluster.leader()
@@ -169,7 +186,12 @@ export class ProcessCluster {
     return cluster
   }
 
-  private constructor(members: readonly Member[], args: readonly string[]) {
+  private constructor(
+    members: readonly Member[],
+    args: readonly string[],
+    part: string,
+  ) {
+    this.part = part
     this.members = members
     this.args = args
     this.memberList = members.map(formatMember).join(',')
@@ -198,7 +220,7 @@ export class ProcessCluster {
   /** Starts or restarts a server from its data directory. */
   launch(id: number, fileLimitKiB?: number): CliProcess {
     const args = [...this.serveArgs(id), '--data', this.dataDir(id), ...this.args]
-    const serverProcess = new CliProcess(args, fileLimitKiB)
+    const serverProcess = new CliProcess(args, fileLimitKiB, '', this.part)
     this.processes.set(id, serverProcess)
     return serverProcess
   }
@@ -231,7 +253,8 @@ export class ProcessCluster {
   /** Starts a second server at the same addresses, with its own data directory. */
   launchDuplicate(id: number): CliProcess {
     const serveArgs = ['serve', '--id', `${id}`, '--cluster', this.memberList]
-    return new CliProcess([...serveArgs, '--data', `${this.dataDir(id)}-twin`])
+    const args = [...serveArgs, '--data', `${this.dataDir(id)}-twin`]
+    return new CliProcess(args, undefined, '', this.part)
   }
 
   /** Null if the server isn't running. */
@@ -254,6 +277,11 @@ export class ProcessCluster {
         status.role === 'Leader' && status.term === lastTerm
       return running.find(isLeader)?.id ?? null
     })
+  }
+
+  /** The CLI options that send a command to the current leader. */
+  async leaderOptions(): Promise<string[]> {
+    return ['--server', this.address(await this.leader()), '--timeout', '30']
   }
 
   /** Waits until every server has applied the whole log. */

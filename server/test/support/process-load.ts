@@ -1,4 +1,5 @@
 /** Runs a workload against server processes, and checks that it's linearizable. */
+
 import { writeFileSync } from 'node:fs'
 import {
   ClientHistory,
@@ -9,11 +10,24 @@ import {
 import { checkLinearizability, readHistory } from 'tools/testing'
 import { request } from 'undici'
 import { onTestFinished } from 'vitest'
-import { KeyValueClient, UnknownOutcome } from '../../../part7/src/client.ts'
+import { Recorder as Recorder4 } from '../../../part4/test/support/recorder.ts'
+import { Recorder as Recorder5 } from '../../../part5/test/support/recorder.ts'
+import { Recorder as Recorder6 } from '../../../part6/test/support/recorder.ts'
+import type { KeyValueClient } from '../../../part7/src/client.ts'
 import type { Operation } from '../../../part7/src/kv.ts'
 import { Recorder } from '../../../part7/test/support/recorder.ts'
+import { isPartError } from '../../src/errors.ts'
 import { HttpTransport, realClock } from '../../src/http/transport.ts'
+import { PARTS, type PartName } from './parts.ts'
 import { eventually, ProcessCluster } from './process-cluster.ts'
+
+/** Each knows its own part's errors. */
+const RECORDERS = {
+  part4: Recorder4,
+  part5: Recorder5,
+  part6: Recorder6,
+  part7: Recorder,
+}
 
 const KEYS = ['a', 'b', 'c', 'd']
 const CHECK_TIMEOUT_MS = 60_000
@@ -21,8 +35,9 @@ const CHECK_TIMEOUT_MS = 60_000
 export async function startCluster(
   size: number,
   args: readonly string[] = [],
+  part?: PartName,
 ): Promise<ProcessCluster> {
-  const cluster = await ProcessCluster.start(size, args)
+  const cluster = await ProcessCluster.start(size, args, part)
   onTestFinished(() => cluster.remove())
   return cluster
 }
@@ -30,11 +45,20 @@ export async function startCluster(
 export function newClient(
   servers: readonly string[],
   timeoutMs = 10_000,
+  part: PartName = 'part7',
 ): KeyValueClient {
   const transport = new HttpTransport()
   onTestFinished(() => transport.close())
   const random = Math.random
-  return new KeyValueClient({ servers, transport, clock: realClock, random, timeoutMs })
+  // The tests use only what every part's client has.
+  const { client } = PARTS[part] as typeof PARTS.part7
+  return new client.KeyValueClient({
+    servers,
+    transport,
+    clock: realClock,
+    random,
+    timeoutMs,
+  })
 }
 
 /**
@@ -43,7 +67,7 @@ export function newClient(
  * keeps the linearizability check tractable.
  */
 export class Load {
-  readonly recorder = new Recorder(new ClientHistory(), () => realClock.now())
+  readonly recorder: Recorder
   done = 0
   /** Operations that the client didn't see complete. */
   lost = 0
@@ -55,9 +79,16 @@ export class Load {
   private keyEpoch = 0
   private readonly loops: Promise<void>[]
 
-  constructor(servers: readonly string[], count: number, timeoutMs?: number) {
+  constructor(
+    servers: readonly string[],
+    count: number,
+    timeoutMs?: number,
+    part: PartName = 'part7',
+  ) {
+    const PartRecorder = RECORDERS[part] as typeof Recorder
+    this.recorder = new PartRecorder(new ClientHistory(), () => realClock.now())
     this.loops = Array.from({ length: count }, (_, id) =>
-      this.run(id, newClient(servers, timeoutMs)),
+      this.run(id, newClient(servers, timeoutMs, part)),
     )
   }
 
@@ -136,7 +167,7 @@ export async function retryUntilDone<T>(change: () => Promise<T>): Promise<T> {
     try {
       return await change()
     } catch (error) {
-      if (error instanceof UnknownOutcome) return null
+      if (isPartError(error, 'UnknownOutcome')) return null
       throw error
     }
   })
@@ -149,7 +180,8 @@ async function dumpStore(address: string): Promise<string> {
 }
 
 export async function expectReplicasEqual(cluster: ProcessCluster): Promise<void> {
-  await newClient(cluster.addresses).get('all that was there before')
+  const client = newClient(cluster.addresses, undefined, cluster.part as PartName)
+  await client.get('all that was there before')
   await cluster.converged()
   const [first, ...others] = await Promise.all(cluster.addresses.map(dumpStore))
   if (others.some((other) => other !== first))

@@ -2,6 +2,7 @@
  * `serve` on a simulated machine. Unlike the harness's servers, it has an address and a
  * data directory, and runs the real start-up decisions and identity checks.
  */
+
 import type { Clock, ServerDependencies } from 'tools/simulator'
 import type { Peer } from '../../../part7/src/messages.ts'
 import { ConsensusModule } from '../../../part7/src/raft.ts'
@@ -18,7 +19,6 @@ import {
   parseMemberJson,
   toRaftMember,
 } from '../../src/members.ts'
-import { StatusTracker } from '../../src/node/status.ts'
 import { StoredIdentity } from '../../src/part7/cluster/identity.ts'
 import {
   Membership,
@@ -27,6 +27,7 @@ import {
 import { Bootstrap } from '../../src/part7/node/bootstrap.ts'
 import { checkNewAddress, type PeerNetwork } from '../../src/part7/node/peer-checks.ts'
 import { LocalMember } from '../../src/part7/node/self.ts'
+import { ClusterStatus } from '../../src/part7/node/status.ts'
 
 export class Directory {
   storage = new MemoryStorage()
@@ -68,7 +69,7 @@ export class SimulatedProcess {
   private readonly identityCheck: IdentityCheck
   private readonly localMember: LocalMember
   readonly membership: Membership
-  private readonly status: StatusTracker
+  private readonly status: ClusterStatus
 
   /** Wired like KeyValueServer. @throws StartError */
   constructor(
@@ -123,7 +124,7 @@ export class SimulatedProcess {
       membership,
     } = this
     const raftAddress = () => own.raft
-    this.status = new StatusTracker({
+    this.status = new ClusterStatus({
       consensus,
       service,
       membership,
@@ -182,7 +183,7 @@ export class SimulatedProcess {
     else if (method === 'DELETE')
       membership.remove(Number(path.split('/')[2]), sendResponse)
     else if (path === '/members') respond({ statusCode: 200, json: membership.view() })
-    else respond({ statusCode: 200, json: this.status.report(false) })
+    else respond({ statusCode: 200, json: this.status.clusterReport(false) })
   }
 
   private peerAt({ id: to, raft }: Member): Peer {

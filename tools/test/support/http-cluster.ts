@@ -1,8 +1,8 @@
 import { join } from 'node:path'
 import { pino } from 'pino'
 import { onTestFinished, vi } from 'vitest'
-import { ROOT } from '../../src/base/cli/root.ts'
 import { freePorts } from '../../src/live/processes/ports.ts'
+import { startPartServer } from './start-part.ts'
 import { tempFolder } from './temp-folder.ts'
 
 /** Runs a cluster for one test. @returns the leader's address and a follower's. */
@@ -11,7 +11,6 @@ export async function startHttpCluster(
   size: number,
   options: object = {},
 ) {
-  const { startServer } = await import(join(ROOT, part, 'src/operation/node/serve.ts'))
   const folder = tempFolder()
   const ports = await freePorts(2 * size)
   const members = Array.from({ length: size }, (_, id) => ({
@@ -20,7 +19,7 @@ export async function startHttpCluster(
     http: `127.0.0.1:${ports[2 * id + 1]}`,
   }))
   for (const { id } of members) {
-    const server = await startServer({
+    const server = await startPartServer(part, {
       id,
       members,
       join: [],

@@ -9,12 +9,14 @@
  * find its own ID among the old members, and become a second leader with the vote of
  * another server that is joining.
  */
+
 import { randomBytes, randomInt } from 'node:crypto'
 import { readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { EMPTY_CONFIGURATION } from '../../../../part7/src/configuration.ts'
 import type { Configuration } from '../../../../part7/src/messages.ts'
 import { Sessions, toEntry } from '../../../../part7/src/sessions.ts'
+import * as platform from '../../../../part7/src/storage/platform.ts'
 import {
   SnapshotFileReader,
   type SnapshotReader,
@@ -105,7 +107,7 @@ function restoreBackup(
     const { configuration } = placed
     const oldCluster = { term, lastIndex, configuration, chunks: chunksOf(backup) }
     const writeCluster = planCluster(seed, oldCluster, now)
-    createDataDirectory(directory)
+    createDataDirectory(platform, directory)
     const identity = new StoredIdentity(directory)
     const marker = new RestoreMarker(directory, 'backup')
     if (hasLog(directory)) deletePartialRestore(directory, marker)
@@ -151,7 +153,7 @@ export function readLoggedCluster(id: number, directory: string): LoggedCluster 
 
 /** Checks that the directory has this server's data, in a form that we can apply. */
 function checkSurvivor(id: number, directory: string): StoredIdentity {
-  createDataDirectory(directory)
+  createDataDirectory(platform, directory)
   new RestoreMarker(directory, 'backup').assertAbsent()
   if (!hasLog(directory)) {
     throw new StartError(

@@ -1,27 +1,24 @@
 /** The CLI commands that back up and restore a cluster. */
+
 import type { Command } from 'commander'
 import { NotDone } from '../../../../part7/src/client.ts'
 import type { ClientCommandOptions } from '../../cli/ask.ts'
-import {
-  defaultDataDirectory,
-  defineClientCommand,
-  defineServerCommand,
-  findOwnMember,
-  type ServerLocationOptions,
-} from '../../cli/command-options.ts'
+import { type Cli, defineClientCommand } from '../../cli/command-options.ts'
+import { defaultDataDirectory } from '../../cli/serve-options.ts'
 import { UsageError } from '../../errors.ts'
 import { HttpTransport } from '../../http/transport.ts'
 import type { Member } from '../../members.ts'
 import { printDone } from '../../print.ts'
 import { readSecrets } from '../../tls.ts'
+import {
+  defineServerCommand,
+  findOwnMember,
+  type ServerLocationOptions,
+} from './server-options.ts'
 
-export function addBackupCommands(program: Command): void {
-  defineClientCommand(
-    program,
-    'backup <file>',
-    'back up the cluster to a file',
-    60,
-  ).action(
+export function addBackupCommands(cli: Cli): void {
+  const { part } = cli
+  defineClientCommand(cli, 'backup <file>', 'back up the cluster to a file', 60).action(
     async (file: string, { server, timeout, json, ...files }: ClientCommandOptions) => {
       const transport = new HttpTransport(readSecrets(files))
       const signal = AbortSignal.timeout(timeout * 1000)
@@ -34,7 +31,7 @@ export function addBackupCommands(program: Command): void {
   )
 
   defineServerCommand(
-    program,
+    cli,
     'restore [file]',
     'start a new cluster from a backup or from the data of this server',
   )
@@ -54,7 +51,7 @@ export function addBackupCommands(program: Command): void {
           throw new UsageError(`the cluster has no server ${id}; give its --address`)
         const { readLoggedCluster, restore } = await import('../backup/restore.ts')
         const { assertStopped } = await import('../backup/restore-check.ts')
-        const folder = data ?? defaultDataDirectory(listedMember as Member)
+        const folder = data ?? defaultDataDirectory(part, listedMember as Member)
         const explicitMember = hasExplicitAddress ? listedMember : undefined
         if (file === undefined) await assertStopped(readLoggedCluster(id, folder))
         const restored = restore(

@@ -1,23 +1,29 @@
 /** The CLI commands that show and change the membership and the leader. */
+
 import type { Command } from 'commander'
 import {
   type ClientCommandOptions,
+  createRedirectReporter,
   requestFromServer,
-  withAdmin,
 } from '../../cli/ask.ts'
-import { defineClientCommand } from '../../cli/command-options.ts'
+import { type Cli, defineClientCommand } from '../../cli/command-options.ts'
 import { parseWholeNumber } from '../../cli/options.ts'
 import { UsageError } from '../../errors.ts'
+import { HttpTransport } from '../../http/transport.ts'
 import { formatMember, type Member, parseMember } from '../../members.ts'
+import type { Part } from '../../part.ts'
 import { printDone, printError, printLine } from '../../print.ts'
+import { readSecrets } from '../../tls.ts'
 import type { MembershipView } from '../cluster/membership.ts'
+import { Admin } from '../http/admin.ts'
 
 type ChangeOptions = ClientCommandOptions & { readonly force?: boolean }
 const FORCE_HELP = 'make the change even if it leaves no responsive quorum'
 const PROBE_TIMEOUT_S = 3
 
-export function addMembershipCommands(program: Command): void {
-  defineClientCommand(program, 'members', 'print the members of the cluster').action(
+export function addMembershipCommands(cli: Cli): void {
+  const { part } = cli
+  defineClientCommand(cli, 'members', 'print the members of the cluster').action(
     async (options: ClientCommandOptions) => {
       const view = await withAdmin(options, (admin) => admin.members())
       printLine(formatMembers(view, options))
@@ -25,7 +31,7 @@ export function addMembershipCommands(program: Command): void {
   )
 
   defineMembershipCommand(
-    program,
+    cli,
     'add-server <server>',
     'add a server: ID=HOST:RAFTPORT/HTTPPORT',
   )
@@ -34,10 +40,10 @@ export function addMembershipCommands(program: Command): void {
       const member = parseMember(text)
       const view = await withAdmin(options, (admin) => admin.add(member, options.force))
       printDone(formatMembers(view, options))
-      await warnIfUnreachable(member, view, options)
+      await warnIfUnreachable(part, member, view, options)
     })
 
-  defineMembershipCommand(program, 'remove-server <id>', 'remove a server permanently')
+  defineMembershipCommand(cli, 'remove-server <id>', 'remove a server permanently')
     .option('--force', `${FORCE_HELP}, or cancels a learner's catch-up`)
     .action(async (text: string, options: ChangeOptions) => {
       const id = parseServerIdArgument(text)
@@ -45,7 +51,7 @@ export function addMembershipCommands(program: Command): void {
       printDone(formatMembers(view, options))
     })
 
-  defineMembershipCommand(program, 'transfer', 'transfer leadership to another server')
+  defineMembershipCommand(cli, 'transfer', 'transfer leadership to another server')
     .option('--to <id>', 'the ID of the new leader', parseWholeNumber)
     .action(async (options: ClientCommandOptions & { readonly to?: number }) => {
       const { to = null } = options
@@ -54,6 +60,25 @@ export function addMembershipCommands(program: Command): void {
         options.json ? JSON.stringify(view) : `server ${view.leader} is the leader`,
       )
     })
+}
+
+async function withAdmin<T>(
+  { server, timeout, ...files }: ClientCommandOptions,
+  work: (admin: Admin) => Promise<T>,
+): Promise<T> {
+  const transport = new HttpTransport(readSecrets(files))
+  const admin = new Admin({
+    servers: server,
+    transport,
+    signal: AbortSignal.timeout(timeout * 1000),
+    onRedirect: createRedirectReporter(),
+    onRetry: (reason) => printError(`retrying: ${reason}`),
+  })
+  try {
+    return await work(admin)
+  } finally {
+    await transport.close()
+  }
 }
 
 /** One server per line, in the format of `--cluster`. */
@@ -68,13 +93,14 @@ function formatMembers(view: MembershipView, { json }: ClientCommandOptions): st
 
 /** Catching up uses only the Raft port, so it succeeds even if the HTTP port is wrong. */
 async function warnIfUnreachable(
+  part: Part,
   member: Member,
   view: MembershipView,
   options: ClientCommandOptions,
 ): Promise<void> {
   const responds = ({ id, http }: Member) => {
     const probe = { ...options, server: [http], timeout: PROBE_TIMEOUT_S }
-    return requestFromServer(probe, 'GET', '/status')
+    return requestFromServer(part, probe, 'GET', '/status')
       .then((text) => JSON.parse(text).id === id)
       .catch(() => false)
   }
@@ -89,13 +115,9 @@ async function warnIfUnreachable(
 }
 
 /** Defines a command that changes the membership or the leader. */
-function defineMembershipCommand(
-  program: Command,
-  usage: string,
-  description: string,
-): Command {
+function defineMembershipCommand(cli: Cli, usage: string, description: string): Command {
   // A new server has to catch up first, so allow more time.
-  return defineClientCommand(program, usage, description, 60)
+  return defineClientCommand(cli, usage, description, 60)
 }
 
 function parseServerIdArgument(text: string): number {

@@ -1,90 +1,45 @@
 /** The CLI command that runs a server. */
 import type { Command } from 'commander'
-import { formatChange } from '../../cli/ask.ts'
+import { type Cli, withTlsOptions } from '../../cli/command-options.ts'
+import { collectAddresses } from '../../cli/options.ts'
 import {
   defaultDataDirectory,
+  isLoopbackOnly,
+  NOT_ON_LOOPBACK,
+  SERVE_DESCRIPTION,
+  type ServeCommandOptions,
+  toNodeOptions,
+  withServeOptions,
+} from '../../cli/serve-options.ts'
+import { UsageError } from '../../errors.ts'
+import { hostOf, isLoopback, type Member, parseMembers } from '../../members.ts'
+import type { Part } from '../../part.ts'
+import { readSecrets, type TlsFiles } from '../../tls.ts'
+import {
   defineServerCommand,
   findOwnMember,
   type ServerLocationOptions,
-  withTlsOptions,
-} from '../../cli/command-options.ts'
-import {
-  collectAddresses,
-  collectValues,
-  parseOrigin,
-  parseSeconds,
-  parseTimeoutRange,
-  parseWholeNumber,
-} from '../../cli/options.ts'
-import { reportCliError, UsageError } from '../../errors.ts'
-import {
-  areAllLoopback,
-  hostOf,
-  isLoopback,
-  type Member,
-  parseMembers,
-} from '../../members.ts'
-import type { AppliedChange } from '../../node/status.ts'
-import { printLine } from '../../print.ts'
-import { readSecrets, type TlsFiles } from '../../tls.ts'
+} from './server-options.ts'
 
-interface ServeCommandOptions extends ServerLocationOptions, TlsFiles {
+interface Options extends ServeCommandOptions, ServerLocationOptions, TlsFiles {
   readonly join: readonly string[]
-  readonly timeout: number
-  readonly electionTimeout?: readonly [number, number]
-  readonly allowOrigin: readonly string[]
-  readonly allowHost: readonly string[]
-  readonly maxConnections: number
-  readonly listen?: string
-  readonly insecure: boolean
-  readonly lease: boolean
-  readonly print: boolean
-  readonly json: boolean
 }
 
-export function addServeCommand(program: Command): void {
-  withTlsOptions(
-    defineServerCommand(program, 'serve', 'run a server until SIGTERM or Ctrl-C'),
+export function addServeCommand(cli: Cli): void {
+  const command = withTlsOptions(
+    defineServerCommand(cli, 'serve', SERVE_DESCRIPTION),
+  ).option(
+    '--join <address>',
+    'join the cluster through this server, as HOST:PORT',
+    collectAddresses,
+    [],
   )
-    .option(
-      '--join <address>',
-      'join the cluster through this server, as HOST:PORT',
-      collectAddresses,
-      [],
-    )
-    .option('--timeout <s>', 'seconds before a request times out', parseSeconds, 5)
-    .option(
-      '--election-timeout <min-max>',
-      'in ms (default: 150-300)',
-      parseTimeoutRange,
-    )
-    .option(
-      '--allow-origin <origin>',
-      'allow requests from this web origin',
-      (text, previous: readonly string[]) => [...previous, parseOrigin(text)],
-      [],
-    )
-    .option('--allow-host <host>', 'accept this additional Host name', collectValues, [])
-    .option('--listen <host>', 'bind to this host instead, such as 0.0.0.0')
-    .option(
-      '--max-connections <n>',
-      'limit on client connections',
-      parseWholeNumber,
-      10_000,
-    )
-    .option('--insecure', 'allow unencrypted traffic outside loopback', false)
-    .option(
-      '--lease',
-      'serve reads under a leader lease, and start no election within 150 ms; ' +
-        'enable on all servers or none',
-      false,
-    )
-    .option('--print', 'print each change as it is applied', false)
-    .option('--json', 'log as JSON, even in a terminal', false)
-    .action(serve)
+  withServeOptions(command, cli.part).action((options: Options) =>
+    serve(cli.part, options, command),
+  )
 }
 
-async function serve(options: ServeCommandOptions, command: Command): Promise<void> {
+async function serve(part: Part, options: Options, command: Command): Promise<void> {
   const hasClusterFlag = command.getOptionValueSource('cluster') !== 'default'
   const { id, join: joinAddresses } = options
   const cluster = parseMembers(options.cluster)
@@ -99,25 +54,21 @@ async function serve(options: ServeCommandOptions, command: Command): Promise<vo
     )
   }
   const allMembers = ownMember ? [...members, ownMember] : members
-  const { listen } = options
-  const isLoopbackOnly =
-    areAllLoopback(allMembers) &&
-    joinAddresses.every((address) => isLoopback(hostOf(address))) &&
-    (listen === undefined || isLoopback(listen))
+  const isLocal =
+    isLoopbackOnly(allMembers, options) &&
+    joinAddresses.every((address) => isLoopback(hostOf(address)))
   const hasTls = readSecrets(options) !== null
-  if (!isLoopbackOnly && !options.insecure && !hasTls) {
+  if (!isLocal && !options.insecure && !hasTls) {
     throw new UsageError(
-      'some addresses are not on loopback, so traffic could be read or modified in ' +
-        'transit; encrypt it with --tls-cert, --tls-key and --tls-ca, or accept the ' +
-        'risk with --insecure',
+      `${NOT_ON_LOOPBACK}; encrypt it with --tls-cert, --tls-key and --tls-ca, or ` +
+        'accept the risk with --insecure',
     )
   }
-  const folder = options.data ?? defaultDataDirectory(ownMember as Member)
-  const { electionTimeout } = options
+  const folder = options.data ?? defaultDataDirectory(part, ownMember as Member)
   // Imported lazily, because no other command needs it.
-  const { runServer } = await import('../../node/process.ts')
+  const { runServer } = await import('../node/process.ts')
   const serveOptions = {
-    id,
+    ...toNodeOptions(options, folder),
     members,
     ...(hasClusterFlag && { explicit: cluster }),
     ...(options.address && ownMember && { own: ownMember }),
@@ -125,23 +76,6 @@ async function serve(options: ServeCommandOptions, command: Command): Promise<vo
     join: joinAddresses,
     insecure: options.insecure,
     ...(hasTls && { tls: options }),
-    folder,
-    timeoutMs: options.timeout * 1000,
-    allowOrigins: options.allowOrigin,
-    allowHosts: options.allowHost,
-    maxConnections: options.maxConnections,
-    ...(listen !== undefined && { listen }),
-    lease: options.lease,
-    ...(electionTimeout && { timing: { electionTimeout } }),
-    ...(options.print && { onApply: printChange }),
   }
   await runServer(serveOptions, options.json)
-}
-
-function printChange(change: AppliedChange): void {
-  try {
-    printLine(formatChange(change))
-  } catch (error) {
-    process.exit(reportCliError(error))
-  }
 }

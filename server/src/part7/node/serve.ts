@@ -2,14 +2,15 @@
  * One server of part 7 as a process: a ConsensusModule on gRPC with file storage,
  * and a KeyValueService on HTTP. This file wires them up and shuts them down.
  */
+
 import { randomBytes } from 'node:crypto'
-import { once } from 'node:events'
 import type { Server as HttpServer } from 'node:http'
 import type { Server as Listener } from 'node:net'
 import { join } from 'node:path'
+import * as part from '../../../../part7/src/api.ts'
 import type { AppliedEntry, Clock, Report } from '../../../../part7/src/messages.ts'
 import type { ConsensusModule, Timing } from '../../../../part7/src/raft.ts'
-import { type Carry, crash, Server } from '../../../../part7/src/server.ts'
+import { crash, Server } from '../../../../part7/src/server.ts'
 import type { Restoration } from '../../../../part7/src/snapshots.ts'
 import { StorageError } from '../../../../part7/src/storage.ts'
 import {
@@ -18,14 +19,13 @@ import {
   waitUntilListening,
   warnIfPartlyTaken,
 } from '../../bind.ts'
-import { StartError, UsageError } from '../../errors.ts'
+import { UsageError } from '../../errors.ts'
 import {
   assertCompatibleDirectory,
   createDataDirectory,
   LOG_FILE,
 } from '../../folder.ts'
 import { TestLog } from '../../http/feed.ts'
-import { createApp } from '../../http/http.ts'
 import { createHttpServer, toRequestListener } from '../../http/listen.ts'
 import { createMetrics } from '../../http/metrics.ts'
 import { errorReply } from '../../http/reply.ts'
@@ -38,13 +38,21 @@ import {
   portOf,
   toRaftMember,
 } from '../../members.ts'
-import { type AppliedChange, StatusTracker, toAppliedChange } from '../../node/status.ts'
+import { toAppliedChange } from '../../node/applied.ts'
+import {
+  createRoleLogger,
+  type NodeOptions,
+  orStartError,
+  setBlocked,
+  stopServing,
+} from '../../node/wiring.ts'
 import { ServerTls, type TlsFiles } from '../../tls.ts'
 import { RateLimitedWarnings } from '../../warnings.ts'
 import { assertNoUnfinishedRestore } from '../backup/restore-marker.ts'
 import { StoredIdentity } from '../cluster/identity.ts'
 import { Membership } from '../cluster/membership.ts'
 import { guardClock, settingName, withMachine } from '../embedding.ts'
+import { createClusterApp } from '../http/app.ts'
 import { Bootstrap, type BootstrapOptions } from './bootstrap.ts'
 import { GuardedService } from './guarded-service.ts'
 import { LogMonitor } from './log-monitor.ts'
@@ -52,29 +60,16 @@ import { LostLogs, TrackedStorage } from './lost-logs.ts'
 import { checkNewAddress, realNetwork } from './peer-checks.ts'
 import { LocalMember, type LocalMemberOptions } from './self.ts'
 import { SnapshotControls } from './snapshot-controls.ts'
+import { ClusterStatus } from './status.ts'
 
-export interface ServeOptions extends LocalMemberOptions, BootstrapOptions {
+export interface ServeOptions extends NodeOptions, LocalMemberOptions, BootstrapOptions {
   /** Allows unencrypted traffic outside loopback. */
   readonly insecure: boolean
   /** Enables encryption, and authentication of peers and clients. */
   readonly tls?: TlsFiles
-  /** The data directory, created if it's missing. Each server needs its own. */
-  readonly folder: string
-  readonly timeoutMs: number
-  readonly allowOrigins: readonly string[]
   readonly timing?: Partial<Timing>
-  /** The host to bind to, if it differs from the advertised one. */
-  readonly listen?: string
-  /** Client connections beyond this limit are closed immediately. */
-  readonly maxConnections: number
-  /** Serves reads under a leader lease. */
-  readonly lease: boolean
-  /** Called with each change that is applied. */
-  readonly onApply?: (change: AppliedChange) => void
 }
 
-/** How long the last responses get to drain during shutdown. */
-const DRAIN_TIMEOUT_MS = 200
 const MOVE_ADVICE = ', or in an existing cluster with --address and --join'
 
 /** Starts a server. @throws StartError */
@@ -85,8 +80,8 @@ export async function startServer(options: ServeOptions): Promise<KeyValueServer
     await tls?.verify()
     assertNoUnfinishedRestore(folder)
     new StoredIdentity(folder).assertMachine(embedding?.machine)
-    assertCompatibleDirectory(folder, 7)
-    createDataDirectory(folder, (text) => {
+    assertCompatibleDirectory(part, folder)
+    createDataDirectory(part.platform, folder, (text) => {
       logger.warn(text)
       embedding?.onProblem('unsynced directory', text)
     })
@@ -112,16 +107,6 @@ function clockFor({ embedding }: ServeOptions): Clock {
   return embedding ? guardClock(realClock, embedding.onFatal) : realClock
 }
 
-/** Converts operating system errors and corrupt files into a StartError. */
-async function orStartError<T>(work: () => T): Promise<Awaited<T>> {
-  try {
-    return await work()
-  } catch (error) {
-    if (error instanceof UsageError) throw error
-    throw new StartError((error as Error).message)
-  }
-}
-
 export class KeyValueServer {
   private readonly options: ServeOptions
   private readonly tls: ServerTls | null
@@ -140,10 +125,10 @@ export class KeyValueServer {
   readonly snapshots: SnapshotControls
   private readonly bootstrap: Bootstrap
   private readonly localMember: LocalMember
-  private readonly status: StatusTracker
+  private readonly status: ClusterStatus
   private readonly http: HttpServer
   private httpListeners: readonly Listener[] = []
-  private lastRole = 'Dead'
+  private readonly logRole: (report: Report) => void
   private stopping: Promise<void> | null = null
 
   constructor(options: ServeOptions, storage: TrackedStorage, tls: ServerTls | null) {
@@ -160,6 +145,7 @@ export class KeyValueServer {
       logger.info({ cluster }, `is of cluster ${cluster}`),
     )
     this.identity = identity
+    this.logRole = createRoleLogger(logger)
     this.testLog = new TestLog('part7', id)
     const warnings = new RateLimitedWarnings(logger)
     const consensus = () => this.raftServer.consensus
@@ -197,7 +183,7 @@ export class KeyValueServer {
       whyHeldBack: options.embedding?.whyNoSnapshot,
       onUnstorable: (text) => options.embedding?.onProblem('unstorable state', text),
     })
-    this.status = new StatusTracker({
+    this.status = new ClusterStatus({
       consensus,
       service,
       membership,
@@ -355,15 +341,9 @@ export class KeyValueServer {
   private async close(): Promise<void> {
     this.localMember.stop()
     this.logMonitor.stop()
-    const closed = this.httpListeners.map((listener) => once(listener.close(), 'close'))
-    await this.raftServer.stop()
-    this.http.closeIdleConnections()
-    const timer = setTimeout(() => {
-      this.http.closeAllConnections()
-      this.tls?.hangUp()
-    }, DRAIN_TIMEOUT_MS)
-    await Promise.all(closed)
-    clearTimeout(timer)
+    await stopServing(this.http, this.httpListeners, this.raftServer, () =>
+      this.tls?.hangUp(),
+    )
     this.storage.close()
   }
 
@@ -371,12 +351,12 @@ export class KeyValueServer {
     const { allowOrigins, logger, timeoutMs, maxConnections, embedding } = this.options
     const { translateLogLine = String, onFatal = crash } = embedding ?? {}
     const { service, membership, status, localMember: self, testLog, tls } = this
-    const app = createApp({
+    const app = createClusterApp({
       service,
       membership,
       node: {
         httpOf: (id) => membership.httpOf(id),
-        status: () => status.report(this.isBlocked),
+        status: () => status.clusterReport(this.isBlocked),
         applied: () => status.applied(),
         follow: (onLine) => testLog.follow((line) => onLine(translateLogLine(line))),
         leaderHeardMsAgo: () => status.leaderHeardMsAgo(),
@@ -384,7 +364,7 @@ export class KeyValueServer {
           this.logMonitor.findProblem() ??
           embedding?.whyNotReady() ??
           status.whyNotReady(),
-        setBlocked: (isBlocked) => this.setBlocked(isBlocked),
+        setBlocked: (isBlocked) => setBlocked(this.raftServer, logger, isBlocked),
         takeSnapshot: () => this.snapshots.take(),
         openSnapshot: () => this.snapshots.open(),
       },
@@ -421,7 +401,7 @@ export class KeyValueServer {
       embedding.schedule(() => {
         if (this.raftServer.consensus.role !== 'Dead') this.service.apply(entry)
       })
-    const change = onApply && toAppliedChange(entry)
+    const change = onApply && toAppliedChange(part, entry)
     if (change) onApply(change)
     if (entry.command === null) this.localMember.noteConfiguration()
   }
@@ -442,10 +422,7 @@ export class KeyValueServer {
 
   private onChange(report: Report): void {
     this.service.onChange(report)
-    const { role, term } = report
-    if (role !== this.lastRole)
-      this.options.logger.info({ role, term }, describeRole(role, term))
-    this.lastRole = role
+    this.logRole(report)
   }
 
   private onOwnLog(problem: string | null): void {
@@ -470,21 +447,6 @@ export class KeyValueServer {
   private get isBlocked(): boolean {
     return this.raftServer.carry !== null
   }
-
-  /** A blocked server sends nothing, and ignores what arrives. */
-  private setBlocked(isBlocked: boolean): void {
-    const { consensus } = this.raftServer
-    const drop: Carry = (rpc) => {
-      const text = `drops ${rpc.method} from ${rpc.from} to ${rpc.to}`
-      consensus.trace('drop', text, { rpc, reason: 'this server is blocked' })
-    }
-    this.raftServer.carry = isBlocked ? drop : null
-    const message = isBlocked
-      ? 'is isolated from its peers'
-      : 'is reconnected to its peers'
-    this.options.logger.warn({ isBlocked }, message)
-    consensus.trace('note', message)
-  }
 }
 
 /** Rejects a member whose traffic others could read or modify. */
@@ -497,9 +459,4 @@ function checkTransportSecurity(
   if (insecure || tls || isLoopback(host)) return null
   const setting = settingName('insecure', embedding?.machine)
   return `${host} is not on loopback, and this server runs without TLS or ${setting}`
-}
-
-function describeRole(role: Report['role'], term: number): string {
-  if (role === 'Leader') return `leads term ${term}`
-  return role === 'Dead' ? 'no longer takes part' : `is a ${role} in term ${term}`
 }

@@ -5,6 +5,8 @@ export interface BundleOptions
   extends Omit<BuildOptions, 'plugins' | 'outdir' | 'write'> {
   /** Changes the text of each source. Use a separate cache for each such function. */
   readonly adapt?: (text: string) => string
+  /** The folder of an exercise, or of another copy, to bundle in place of any part. */
+  readonly copy?: string | undefined
 }
 
 /** A `banner` that lets an ES module include CommonJS packages, which call `require`. */

@@ -38,6 +38,7 @@ export async function cachedBundle(cache, options) {
 
 async function writeBundle(cache, { adapt, ...options }) {
   const { build } = await import('esbuild')
+  const { copy, ...buildOptions } = options
   // Each build gets its own folder, so concurrent ones don't disturb each other.
   const folder = join(cache, randomUUID())
   const versions = new Map([[LOCKFILE, versionOf(LOCKFILE)]])
@@ -48,9 +49,9 @@ async function writeBundle(cache, { adapt, ...options }) {
     target: 'node20',
     sourcesContent: false,
     logLevel: 'silent',
-    ...options,
+    ...buildOptions,
     outdir: folder,
-    plugins: [readSources(versions, adapt)],
+    plugins: [...(copy ? [replacePart(copy)] : []), readSources(versions, adapt)],
     write: false,
   })
   for (const old of listBuilds(cache)) if (!isCurrent(old, options)) remove(old.folder)
@@ -64,6 +65,19 @@ async function writeBundle(cache, { adapt, ...options }) {
     throw error
   }
   return folder
+}
+
+/** An esbuild plugin that redirects every import of a part's sources to a copy. */
+function replacePart(copy) {
+  const filter = /^(\.\.\/)+part\d+\/(src\/.*)/
+  return {
+    name: 'copy',
+    setup({ onResolve, resolve }) {
+      onResolve({ filter }, ({ path, kind }) =>
+        resolve(path.replace(filter, './$2'), { resolveDir: copy, kind }),
+      )
+    },
+  }
 }
 
 /**

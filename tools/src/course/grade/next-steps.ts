@@ -24,7 +24,7 @@ export async function printNextSteps(
   printRow(`${colorize('bold', 'What you learned')}  `, readPlan(root, part).teaches)
   const page = await writeSolutionDiff(root, part, exercise, outDir)
   printVerbatim(`compare with the solution  ${page}`)
-  if (existsSync(join(root, part, 'src/operation/main.ts'))) {
+  if (existsSync(join(root, part, 'src/api.ts'))) {
     for (const step of serverSteps(exercise)) printVerbatim(step)
   }
   const parts = partsWithExercise(root)

@@ -1,6 +1,8 @@
 /** Carries a replica's requests: by a call to its own server, and by HTTP to the leader. */
+
 import type { Asked, Reply, SendOptions } from '../../../../part7/src/client.ts'
 import type { Answer } from '../../../../part7/src/service.ts'
+import type { Result } from '../../../../part7/src/sessions.ts'
 import {
   type HttpRequest,
   HttpTransport,
@@ -36,7 +38,11 @@ export class ReplicaTransport extends HttpTransport {
     this.onFatal = onFatal
   }
 
-  override send(address: string, request: Asked, options: SendOptions): Promise<Reply> {
+  override send<R = Result>(address: string, request: Asked, options: SendOptions) {
+    return this.route(address, request, options) as Promise<Reply<R>>
+  }
+
+  private route(address: string, request: Asked, options: SendOptions): Promise<Reply> {
     // Only commands for the leader need a connection. Our own server can say who that is.
     const { membership } = this.server
     const leader = this.server.service.readRejection('linearizable')?.leaderId ?? null

@@ -2,9 +2,9 @@
  * Makes a server that runs a learner's code say where that code throws.
  *
  * A server turns some errors into plain messages, which suits a full disk, but hides the
- * line of a bug. Each exercise folder has its own copy of that code, so we adapt the copy
- * as it's compiled. This file is JavaScript because `bin/start.js` loads it before
- * anything is compiled.
+ * line of a bug. Some of that code is in the learner's folder, so we adapt it as it's
+ * compiled. This file is JavaScript because `bin/start.js` loads it before anything is
+ * compiled.
  */
 import { join, sep } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
@@ -14,7 +14,7 @@ const LOSSY_CATCH =
   /\bcatch \((\w+)(?:: \w+)?\) \{(?=[^}]*(?:new St(?:art|orage)Error|onError)\()/g
 
 /** Code that we provide, whose errors are about the machine or the command line. */
-const OPERATION_FILE = /^(operation\/|storage\/platform\.ts$)/
+const PLUMBING_FILE = /^(operation\/|(api|storage\/platform)\.ts$)/
 
 /**
  * Keeps every line's number.
@@ -40,7 +40,7 @@ export function locateBug(error, name) {
   const stack = String(error.stack).replaceAll(pathToFileURL(folder).href, () => folder)
   for (const frame of stack.split(folder).slice(1)) {
     const [, file, line] = /^(.+?):(\d+):\d+/.exec(frame.replaceAll(sep, '/')) ?? []
-    if (file && !OPERATION_FILE.test(file))
+    if (file && !PLUMBING_FILE.test(file))
       return { file: `${name}/src/${file}`, line: Number(line), problem: error.message }
   }
   return null

@@ -13,8 +13,8 @@ import {
 } from '../../base/parts/gallery-bugs.ts'
 import { prepareCopy } from '../../base/parts/prepare.ts'
 
-/** A part's server entry point, the same one that raft.sh runs. */
-const MAIN_FILE = 'src/operation/main.ts'
+/** Only a part that the server program can run has this file. */
+const API_FILE = 'src/api.ts'
 /** Translates a part's operations for the client history. */
 export const RECORDER_FILE = 'test/support/recorder.ts'
 
@@ -33,7 +33,7 @@ export interface ServerProgram {
 
 /** The parts whose servers can run as processes. */
 function runnableParts(): string[] {
-  return listParts(ROOT).filter((part) => existsSync(join(ROOT, part, MAIN_FILE)))
+  return listParts(ROOT).filter((part) => existsSync(join(ROOT, part, API_FILE)))
 }
 
 /**
@@ -140,11 +140,5 @@ export function serverCommandLine(
   args: readonly string[],
 ): string[] {
   const launcher = isLearnerCode ? [LAUNCHER, '--learner', part] : [LAUNCHER]
-  return [
-    process.execPath,
-    ...NODE_OPTIONS,
-    ...launcher,
-    join(folder, MAIN_FILE),
-    ...args,
-  ]
+  return [process.execPath, ...NODE_OPTIONS, ...launcher, folder, ...args]
 }

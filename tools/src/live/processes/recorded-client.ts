@@ -8,6 +8,7 @@ import type {
 } from '../../sim/simulator/history.ts'
 import type { Random } from '../../sim/simulator/random.ts'
 import type { Cluster } from './cluster.ts'
+import { findServer } from './find-server.js'
 import { locateBug } from './learner-code.js'
 import { RECORDER_FILE, type ServerProgram } from './program.ts'
 
@@ -87,11 +88,11 @@ export interface PartClients {
 }
 
 export async function loadClients({ folder }: ServerProgram): Promise<PartClients> {
-  const importFile = (file: string) => import(pathToFileURL(join(folder, file)).href)
+  const importFile = (file: string, from = folder) =>
+    import(pathToFileURL(join(from, file)).href)
   const client = (await importFile('src/client.ts')) as ClientModule
-  const transport = (await importFile(
-    'src/operation/http/transport.ts',
-  )) as TransportModule
+  const { sources } = findServer(folder)
+  const transport = (await importFile('http/transport.ts', sources)) as TransportModule
   const recorder = (await importFile(RECORDER_FILE)) as RecorderModule
   const { part } = (await importFile('test/lab.ts')) as SimulatorModule
   const hasMembers = part.members !== undefined

@@ -29,7 +29,7 @@ export function checkToolImports(root: string): Promise<ImportReport> {
 }
 
 /** Exercises and puzzles are copies of a part, so they depend on whatever it imports. */
-const FOR_PARTS = ['harness', 'part-config', 'simulator', 'testing'].map(
+const FOR_PARTS = ['harness', 'http', 'part-config', 'simulator', 'testing'].map(
   (name) => `tools/${name}`,
 )
 const TOOLS_IMPORT = /(?<=\b(?:from|import)\s*\(?')(?:\.\.\/)*tools\b[^']*/g

@@ -58,7 +58,7 @@ describeServerParts('serve', (part) => {
     const [raftPort, httpPort] = await freePorts(2)
     const identity = ['--id', '0', '--cluster', `0=127.0.0.1:${raftPort}/${httpPort}`]
     const serve = ['serve', ...identity, '--data', folder]
-    const nodeArgs = ['tools/bin/start.js', `${part}/src/operation/main.ts`, ...serve]
+    const nodeArgs = ['tools/bin/start.js', part, ...serve]
     const child = run([process.execPath, ...nodeArgs])
     await vi.waitFor(() => fetch(`http://127.0.0.1:${httpPort}/status`), 120_000)
     child.stderr.destroy()

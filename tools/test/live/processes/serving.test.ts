@@ -1,9 +1,7 @@
 // @module-tag real-time
 import { connect } from 'node:net'
-import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
-import { ROOT } from '../../../src/base/cli/root.ts'
 import { startHttpCluster } from '../../support/http-cluster.ts'
 
 /** Sends raw bytes. Returns the socket and a promise of everything that comes back. */
@@ -100,23 +98,5 @@ test.each(['part5', 'part6', 'part7'])(
       expect.stringContaining('already used for another operation'),
     ])
     expect((await put('a', `"${client}:1`))[0]).toBe(400)
-  },
-)
-
-test.each(['part4', 'part5', 'part6', 'part7'])(
-  '%s sends keep-alives on its log stream',
-  async (part) => {
-    const { LogFeed } = await import(join(ROOT, part, 'src/operation/http/feed.ts'))
-    vi.useFakeTimers()
-    onTestFinished(() => void vi.useRealTimers())
-    const unfollow = vi.fn()
-    const reader = new LogFeed(() => unfollow).open()
-    vi.advanceTimersByTime(60_000)
-    let text = ''
-    while (reader.readableLength > 0) text += reader.read()
-    expect(text.match(/^: still here$/gm)).toHaveLength(4)
-    reader.destroy()
-    await vi.waitFor(() => expect(unfollow).toHaveBeenCalled())
-    expect(vi.getTimerCount()).toBe(0)
   },
 )

@@ -2,15 +2,18 @@
 /**
  * Which parts can open which data directories. The samples date from December 22, 2026.
  */
+
 import fs, { cpSync, readFileSync, rmSync } from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import { join } from 'node:path'
 import { pino } from 'pino'
 import { expect, test, vi } from 'vitest'
+import { createDataDirectory } from '../../../../server/src/folder.ts'
 import { ROOT } from '../../../src/base/cli/root.ts'
 import { listFolder } from '../../../src/base/parts/files.ts'
 import { freePorts } from '../../../src/live/processes/ports.ts'
 import { runHere } from '../../support/run-here.ts'
+import { startPartServer } from '../../support/start-part.ts'
 import { tempFolder } from '../../support/temp-folder.ts'
 
 const SAMPLES_DIR = join(import.meta.dirname, 'folders')
@@ -34,11 +37,10 @@ const copySample = (writer: string) => {
 }
 
 async function startPart(part: string, folder: string, joinAddresses: string[] = []) {
-  const { startServer } = await import(join(ROOT, part, 'src/operation/node/serve.ts'))
   const [raft, http] = await freePorts(2)
   const id = joinAddresses.length
   const self = { id, raft: `127.0.0.1:${raft}`, http: `127.0.0.1:${http}` }
-  const server = await startServer({
+  const server = await startPartServer(part, {
     id,
     own: self,
     folder,
@@ -114,7 +116,7 @@ test('a backup from part 6 or 7 restores to a new cluster', {
     const file = join(SAMPLES_DIR, writer, 'raft.log.snapshot-18')
     const folder = join(tempFolder(), 'data')
     const args = ['restore', file, '--id', '0', '--data', folder]
-    const { exitCode, stdout } = await runHere('part7/src/operation/main.ts', ...args)
+    const { exitCode, stdout } = await runHere('server/bin/part7.ts', ...args)
     expect({ exitCode, stdout }).toEqual({
       exitCode: 0,
       stdout: expect.stringContaining('at entry 18'),
@@ -138,9 +140,7 @@ test('earlier parts reject a directory that part 7 has just created', {
 test.each(Object.keys(COMPATIBLE_PARTS))(
   '%s fsyncs the parents of a new data directory',
   async (part) => {
-    const { createDataDirectory } = await import(
-      join(ROOT, part, 'src/operation/folder.ts')
-    )
+    const { platform } = await import(join(ROOT, part, 'src/api.ts'))
     const { openSync, fsyncSync } = fs
     const pathsByFd = new Map()
     const synced = new Set()
@@ -155,7 +155,7 @@ test.each(Object.keys(COMPATIBLE_PARTS))(
     syncBuiltinESMExports()
     const parent = tempFolder()
     try {
-      createDataDirectory(join(parent, 'data/0'))
+      createDataDirectory(platform, join(parent, 'data/0'))
     } finally {
       Object.assign(fs, { openSync, fsyncSync })
       syncBuiltinESMExports()
@@ -163,6 +163,6 @@ test.each(Object.keys(COMPATIBLE_PARTS))(
     expect(synced).toEqual(new Set([parent, join(parent, 'data')]))
     expect(listFolder(join(parent, 'data'))).toEqual(['0'])
     // An impossible path fails immediately.
-    expect(() => createDataDirectory('/dev/null/data')).toThrow(/ENOTDIR/)
+    expect(() => createDataDirectory(platform, '/dev/null/data')).toThrow(/ENOTDIR/)
   },
 )

@@ -92,8 +92,6 @@ for (const part of listFolder(ROOT).filter((name) => /^part\d+$/.test(name))) {
     timeout: 1_800_000,
   }, async () => {
     const files = listFolder(join(ROOT, part, 'test'))
-      // Its data center gives the simulator no view of the servers to compare with.
-      .filter((file) => file !== 'operator-mistakes.test.ts')
       .map((file) => `${part}/test/${file}`)
       .filter(
         (file) =>

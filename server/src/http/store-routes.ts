@@ -1,0 +1,121 @@
+/** The routes that reach the store: keys and sessions. */
+import type { Features } from '../part.ts'
+import type { Metrics } from './metrics.ts'
+import type { Answer, AnyRequest, Consistency, Request, Store } from './protocol.ts'
+import {
+  failureToReply,
+  type HttpAddressLookup,
+  type Reply,
+  type Routes,
+  resultToReply,
+  stalenessHeaders,
+} from './reply.ts'
+import {
+  parseClientId,
+  parseCondition,
+  parseConsistency,
+  parseIdempotencyKey,
+  parseKey,
+  parseLimit,
+  parseQuery,
+  type RequestContext,
+  readBody,
+} from './request.ts'
+
+interface StoreOptions {
+  readonly store: Store
+  readonly has: Features
+  readonly node: {
+    readonly httpOf: HttpAddressLookup
+    leaderHeardMsAgo(): number | null
+  }
+  readonly metrics: Metrics
+}
+
+export function storeRoutes(options: StoreOptions): Routes {
+  const { has } = options
+  const send = (call: RequestContext, request: Request, consistency?: string) =>
+    execute(options, call, request, parseConsistency(has, consistency))
+  const sessionOf = (call: RequestContext) =>
+    has.sessions ? parseIdempotencyKey(call) : undefined
+  const writeHandler = (op: 'put' | 'append') => async (call: RequestContext) => {
+    parseQuery(call, [])
+    const rejection = rejectBeforeBody(options, call)
+    if (rejection) return rejection
+    const value = await readBody(call)
+    const key = parseKey(call)
+    const session = sessionOf(call)
+    return send(call, { op, key, value, session, ...parseCondition(call) })
+  }
+  const sessionRoutes: Routes = {
+    '/sessions': { POST: (call) => send(call, { op: 'register' }) },
+    '/sessions/': {
+      POST: (call) => send(call, { op: 'keep', client: parseClientId(call) }),
+    },
+  }
+  return {
+    '/kv': {
+      GET(call) {
+        const query = parseQuery(call, ['prefix', 'limit', 'consistency'])
+        const { prefix = '', limit, consistency } = query
+        return send(call, { op: 'list', prefix, ...parseLimit(limit) }, consistency)
+      },
+    },
+    '/kv/': {
+      GET(call) {
+        const { consistency } = parseQuery(call, ['consistency'])
+        // Reject a malformed condition regardless of the key's value.
+        parseCondition(call)
+        return send(call, { op: 'get', key: parseKey(call) }, consistency)
+      },
+      PUT: writeHandler('put'),
+      POST: writeHandler('append'),
+      DELETE(call) {
+        parseQuery(call, [])
+        const condition = parseCondition(call)
+        const key = parseKey(call)
+        const session = sessionOf(call)
+        return send(call, { op: 'delete', key, session, ...condition })
+      },
+    },
+    ...(has.sessions && sessionRoutes),
+  }
+}
+
+/** With `Expect: 100-continue`, redirects the client before it sends the body. */
+function rejectBeforeBody(
+  { store, node }: StoreOptions,
+  call: RequestContext,
+): Reply | null {
+  const rejection = call.incoming.headers.expect ? store.rejection() : null
+  return rejection && failureToReply(call, rejection, node.httpOf)
+}
+
+/** @param consistency 'stale' only for a read. */
+function execute(
+  { store, node, metrics }: StoreOptions,
+  call: RequestContext,
+  request: AnyRequest,
+  consistency: Consistency,
+): Reply | Promise<Reply> {
+  if (consistency === 'stale') {
+    const { result, lastApplied } = store.readStale(request)
+    const reply = resultToReply(call, request, result)
+    if (lastApplied === undefined) return reply
+    const staleness = stalenessHeaders(lastApplied, node.leaderHeardMsAgo())
+    return { ...reply, headers: { ...reply.headers, ...staleness } }
+  }
+  const stopTimer = metrics.start(request.op)
+  return new Promise((resolve) => {
+    const sendResponse = (response: Answer) => {
+      stopTimer(response.outcome)
+      resolve(
+        response.outcome === 'done'
+          ? resultToReply(call, request, response.result)
+          : failureToReply(call, response, node.httpOf),
+      )
+    }
+    // 'close' also fires after the reply, when canceling is a no-op.
+    call.outgoing.once('close', store.submit(request, sendResponse, consistency))
+  })
+}
