@@ -17,6 +17,7 @@ import { parseSymbol, type SymbolToWrite } from './plan.ts'
 import { symbolsFrom, symbolsIn, withoutUnusedHelpers } from './stubs.ts'
 import { addSupportFiles, displayPath } from './support-files.ts'
 import type { UpgradeReport } from './upgrade/merge-folder.ts'
+import { withServerFolded } from './upgrade/own-server.ts'
 import {
   exerciseTarget,
   readFolder,
@@ -101,7 +102,11 @@ function writeExercise(
     earlierCopy === null ? NOTHING_CARRIED : carryFolder(root, part, earlierCopy, folder)
   // Only now, since a method that was carried over may call them.
   rewrite(withoutUnusedHelpers)
-  return carried
+  if (earlierCopy === null) return carried
+  return {
+    ...carried,
+    leftFiles: withServerFolded(carried.leftFiles ?? [], earlierCopy),
+  }
 }
 
 /** A temporary copy, in which our code is today's. */

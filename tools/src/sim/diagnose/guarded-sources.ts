@@ -8,7 +8,7 @@ import { ROOT } from '../../base/cli/root.ts'
 import { listFilesRecursively } from '../../base/parts/files.ts'
 
 /**
- * `src/operation` only runs in real processes.
+ * An exercise's own copy of the server, `src/operation`, only runs in real processes.
  *
  * @param file relative to the part, with forward slashes.
  */

@@ -51,6 +51,7 @@ const RENAMED_HELPERS = new Map(
 /** What a folder may import from the tools. */
 const TOOL_FILES = {
   'tools/harness': 'tools/src/sim/harness/index.ts',
+  'tools/http': 'tools/http.ts',
   'tools/simulator': 'tools/src/sim/simulator/index.ts',
   'tools/testing': 'tools/testing.ts',
 }

@@ -15,6 +15,7 @@ import {
   mkdtempSync,
   readdirSync,
   readFileSync,
+  rmdirSync,
   rmSync,
   statSync,
   writeFileSync,
@@ -106,6 +107,7 @@ export function finishSwap(folder: string): string | null {
       isEdited ||= existsSync(isRemoval ? target : staged)
     } else if (isRemoval) {
       rmSync(target, { force: true })
+      removeEmptyFolders(dirname(target))
     } else if (!isEdited || i + 1 !== plan?.steps.length) {
       mkdirSync(dirname(target), { recursive: true })
       unlessMissing(() => moveIntoPlace(staged, target))
@@ -113,6 +115,12 @@ export function finishSwap(folder: string): string | null {
   }
   removeIfPossible(journal)
   return plan?.message ?? null
+}
+
+function removeEmptyFolders(innermost: string): void {
+  try {
+    for (let folder = innermost; ; folder = dirname(folder)) rmdirSync(folder)
+  } catch {}
 }
 
 function moveIntoPlace(staged: string, target: string): void {

@@ -1,4 +1,5 @@
 /** Brings a learner's files up to today's release. No other code knows about old folders. */
+
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { UsageError } from '../../../base/cli/exit.ts'
@@ -13,6 +14,7 @@ import { supportFiles } from '../support-files.ts'
 import { type Original, releasedOriginals } from './archive.ts'
 import { mergeFolder, type UpgradedFolder } from './merge-folder.ts'
 import { findOrigins } from './origins.ts'
+import { OWN_SERVER, settleServer } from './own-server.ts'
 
 /** What a folder is upgraded to. */
 export interface Target {
@@ -78,12 +80,10 @@ export function readFolder(folder: string, target: Target): Files {
 /** A whole folder, with the files that `own` lacks. @throws UsageError */
 export function upgradeFiles(own: Files, target: Target): UpgradedFolder {
   assertReleased(target.unavailable)
-  const { files, report } = mergeFolder({
-    ...target,
-    own,
-    origins: findOrigins(own, target.originals),
-  })
-  return { files: new Map([...target.today.given, ...files]), report }
+  const input = settleServer(own, target.today, target.originals)
+  const { files, report } = mergeFolder({ ...target, ...input })
+  if (input.today !== target.today) report.outdated.push(OWN_SERVER)
+  return { files: new Map([...input.today.given, ...files]), report }
 }
 
 /** Whether any of `src` is from an earlier release. A submission has no format to say so. */
@@ -98,8 +98,8 @@ export function upgradeCopiedSources(copy: string, target: Target): boolean {
   assertReleased(target.unavailable.filter((path) => path.includes('/src/')))
   const sources = readSources(copy, target)
   const own = new Map(sources).set(GIVEN_CODE, [...readGivenCode(copy)].join(' '))
-  const origins = findOrigins(sources, target.originals)
-  const { files } = mergeFolder({ ...target, own, origins })
+  const input = settleServer(own, target.today, target.originals)
+  const { files } = mergeFolder({ ...target, ...input })
   for (const file of sources.keys()) rmSync(join(copy, file))
   writeFiles(copy, files)
   return true

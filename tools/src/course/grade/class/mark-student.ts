@@ -84,9 +84,7 @@ export function withUntouched<T>(
       )
     }
     const stubFiles = toWrite.map(({ symbol }) => basename(parseSymbol(symbol).file))
-    const files = filesInSrc(folder)
-      .filter((file) => !file.startsWith('src/operation/'))
-      .map((file) => basename(file))
+    const files = filesInSrc(folder).map((file) => basename(file))
     const assignedFiles = [...new Set(stubFiles)]
     const target = exerciseTarget(ROOT, part, folder)
     return use({ part, folder, files, assignedFiles, results: run, target })

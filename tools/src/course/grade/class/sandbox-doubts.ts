@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { filesInSrc } from '../../../base/parts/imports.ts'
+import { OWN_SERVER } from '../../exercise/upgrade/own-server.ts'
 import type { Results } from './mark.ts'
 
 /** The tests' own files are in a temporary folder, so a missing one is the code's fault. */
@@ -25,7 +26,9 @@ export function sandboxDoubts(
 }
 
 function usesIn(folder: string): string[] {
-  return filesInSrc(folder).flatMap((file) => {
+  // No graded test runs a learner's copy of the server program.
+  const files = filesInSrc(folder).filter((file) => !file.startsWith(`${OWN_SERVER}/`))
+  return files.flatMap((file) => {
     const names = readFileSync(join(folder, file), 'utf8').match(OUTSIDE) ?? []
     return names.map((name) => `${basename(file)} uses ${name}`)
   })
