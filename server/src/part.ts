@@ -2,13 +2,7 @@
  * What the server needs from a part. Each part's `src/api.ts` provides it, and the
  * compiler checks that where a file in `bin` passes it in.
  */
-import type {
-  ClientTransport,
-  Condition,
-  Pair,
-  Store,
-  StoreRules,
-} from './http/protocol.ts'
+import type { ClientTransport, Condition, Pair, Store, StoreRules } from './protocol.ts'
 
 export interface Part {
   /** Like `part4`, or `exercises/part4`. */

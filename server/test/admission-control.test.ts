@@ -47,6 +47,16 @@ test('each turn starts a limited number of requests, in arrival order', async ()
   expect(fixture.rejected).toEqual([])
 })
 
+test.each([
+  ['/operations', REQUESTS_PER_TURN],
+  ['/sessions', REQUESTS_PER_TURN],
+  ['/status', 16],
+])('of many requests for %s, a turn starts %i', (url, count) => {
+  const fixture = new GateFixture()
+  for (let i = 0; i < 2 * REQUESTS_PER_TURN; i += 1) fixture.send(url)
+  expect(fixture.started).toHaveLength(count)
+})
+
 test('only requests that overflow the queue are rejected', async () => {
   const fixture = new GateFixture()
   const capacity = REQUESTS_PER_TURN + MAX_WAITING

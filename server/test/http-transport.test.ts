@@ -4,10 +4,10 @@
 import { once } from 'node:events'
 import { createServer, type Server as HttpServer, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
+import { json } from 'node:stream/consumers'
 import { expect, onTestFinished, test } from 'vitest'
-import type { Request } from '../src/http/protocol.ts'
-import { resultToReply } from '../src/http/reply.ts'
 import { classifyRequestError, HttpTransport } from '../src/http/transport.ts'
+import type { AnyRequest, Request } from '../src/protocol.ts'
 
 test('a list is parsed as it arrives, and each chunk is reported as progress', async () => {
   const pairs = ['é', '€\n'].map((value, i) => ({ key: `${i}`, value, version: i + 1 }))
@@ -43,13 +43,23 @@ test('a list is parsed as it arrives, and each chunk is reported as progress', a
 })
 
 test.each([
-  ['pop', { kind: 'absent' }],
-  ['pop', { kind: 'found', value: '1', version: 2 }],
-  ['add', { kind: 'changed', version: 2, previous: null, sum: 1 }],
-  ['put', { kind: 'full' }],
-])('a new operation or result is sent whole: %s, %j', (op, result) => {
-  const reply = resultToReply({} as never, { op, key: 'x' } as never, result as never)
-  expect(reply).toMatchObject({ status: 200, body: JSON.stringify(result) })
+  [{ op: 'pop', key: 'x' }, 200, { kind: 'absent' }],
+  [{ op: 'put', key: 'x', value: '1', ttl: 5 }, 200, { kind: 'full' }],
+  [{ op: 'move', from: 'x' }, 412, { kind: 'mismatch', version: 2, which: 'x' }],
+])('%j is sent whole, and so is its result', async (operation, status, result) => {
+  const received: unknown[] = []
+  const server = createServer(async (incoming, response) => {
+    received.push(
+      incoming.url,
+      incoming.headers['idempotency-key'],
+      await json(incoming),
+    )
+    const error = status === 200 ? undefined : 'condition failed'
+    response.writeHead(status).end(JSON.stringify({ ...result, error }))
+  })
+  const reply = await sendOverHttp(server, { ...operation, session: [7, 4, 0] })
+  expect(received).toEqual(['/operations', '7:4', operation])
+  expect(reply).toEqual({ outcome: 'done', result })
 })
 
 test('only a failure to connect proves that nothing was sent', () => {
@@ -90,7 +100,7 @@ test.each([
 })
 
 /** Sends a client request to a server with a scripted response. */
-async function sendOverHttp(server: HttpServer, operation: Request) {
+async function sendOverHttp(server: HttpServer, operation: AnyRequest | Request) {
   const transport = new HttpTransport()
   onTestFinished(async () => {
     await transport.close()

@@ -11,7 +11,7 @@ import type {
   OperationNumber,
   Result,
   SessionRequest,
-} from '../src/http/protocol.ts'
+} from '../src/protocol.ts'
 
 type Fits<_Narrow extends Wide, Wide> = true
 

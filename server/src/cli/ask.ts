@@ -94,12 +94,35 @@ export async function fetchAppliedChanges(
   const text = await requestFromServer(part, options, 'GET', '/applied')
   const lines = text.split('\n').filter((line) => line !== '')
   const changes = lines.map((line) => parseResponse<AppliedChange>(part, line, options))
-  return changes.filter((change) => key === undefined || change.key === key)
+  return changes.filter((change) => key === undefined || hasKey(change, key))
+}
+
+/** An added operation may have several, each in a field named `key`. */
+function hasKey(value: unknown, key: string): boolean {
+  if (typeof value !== 'object' || value === null) return false
+  if ('key' in value && value.key === key) return true
+  return Object.values(value).some((each) => hasKey(each, key))
 }
 
 export function formatChange(change: AppliedChange): string {
-  const { index, op, key } = change
-  const value = 'value' in change ? ` ${JSON.stringify(change.value)}` : ''
-  const condition = change.if ? ` if ${JSON.stringify(change.if)}` : ''
-  return escapeInline(`${index} ${op} ${key}${value}${condition}`)
+  const {
+    index,
+    term,
+    session,
+    elapsed,
+    op,
+    key,
+    value,
+    if: condition,
+    ...added
+  } = change
+  const words = [
+    index,
+    op,
+    key,
+    JSON.stringify(value),
+    condition && `if ${JSON.stringify(condition)}`,
+    Object.keys(added).length > 0 ? JSON.stringify(added) : undefined,
+  ]
+  return escapeInline(words.filter((word) => word !== undefined).join(' '))
 }

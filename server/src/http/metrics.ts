@@ -2,7 +2,7 @@
 
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client'
 import type { Gauges, Report } from '../part.ts'
-import type { Answer } from './protocol.ts'
+import type { Answer } from '../protocol.ts'
 import { type Reply, textReply } from './reply.ts'
 
 export interface Metrics {

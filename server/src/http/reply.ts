@@ -2,7 +2,13 @@
 
 import { Readable } from 'node:stream'
 import { TLSSocket } from 'node:tls'
-import type { AnyRequest, AnyResult, Failure, Result } from './protocol.ts'
+import {
+  ADDED_PATH,
+  type AnyRequest,
+  type AnyResult,
+  type Failure,
+  type Result,
+} from '../protocol.ts'
 import {
   type Incoming,
   type Outgoing,
@@ -76,20 +82,19 @@ export function failureToReply(
   return jsonReply(307, body, { Location })
 }
 
-const KEY_OPERATIONS = ['get', 'put', 'append', 'delete', 'list']
 const ABRIDGED_KINDS = ['found', 'absent', 'changed', 'listed']
 /** A key's previous value can be long, so a client may decline it (RFC 7240). */
 const PREFERS_MINIMAL = /(?:^|,)\s*return\s*=\s*("?)minimal\1\s*(?:[,;]|$)/i
 
-/** An operation or a kind of result that you add is sent whole, as JSON. */
+/** The result of an added operation, or of an added kind, is sent whole, as JSON. */
 export function resultToReply(
   call: RequestContext,
   request: AnyRequest,
   anyResult: AnyResult,
 ): Reply {
   const result = anyResult as Result
-  if (ABRIDGED_KINDS.includes(result.kind) && !KEY_OPERATIONS.includes(request.op))
-    return jsonReply(200, result)
+  const whole = call.path === ADDED_PATH ? result : null
+  if (whole && ABRIDGED_KINDS.includes(result.kind)) return jsonReply(200, whole)
   switch (result.kind) {
     case 'found':
       return checkPreconditions(call, result.version) ?? valueReply(result)
@@ -106,9 +111,10 @@ export function resultToReply(
     case 'listed':
       return ndjsonReply(result.each?.() ?? result.pairs)
     case 'mismatch':
-      return preconditionFailed(result.version)
+      return preconditionFailed(result.version, whole)
     case 'too long':
       return jsonReply(413, {
+        ...whole,
         error: call.kv.tooLong(result.bytes),
         bytes: result.bytes,
       })
@@ -147,11 +153,11 @@ function checkPreconditions(call: RequestContext, version: number | null): Reply
   return { status: 304, headers: etagHeader(version), body: null }
 }
 
-function preconditionFailed(version: number | null): Reply {
+function preconditionFailed(version: number | null, whole?: AnyResult | null): Reply {
   const detail =
     version === null ? 'the key does not exist' : `its version is ${version}`
   const error = `condition failed: ${detail}`
-  return jsonReply(412, { error, version })
+  return jsonReply(412, { ...whole, error, version })
 }
 
 function etagHeader(version: number): { ETag: string } {

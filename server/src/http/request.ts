@@ -5,7 +5,7 @@ import type { IncomingMessage } from 'node:http'
 import type { Readable } from 'node:stream'
 import { UsageError } from '../errors.ts'
 import type { Features } from '../part.ts'
-import type { Condition, Consistency, OperationNumber, StoreRules } from './protocol.ts'
+import type { Condition, Consistency, OperationNumber, StoreRules } from '../protocol.ts'
 
 /** The parts of a request that the service uses. */
 export type Incoming = Readable &

@@ -1,7 +1,16 @@
-/** The routes that reach the store: keys and sessions. */
+/** The routes that reach the store: keys, sessions, and the operations that you add. */
+
 import type { Features } from '../part.ts'
+import {
+  ADDED_PATH,
+  type Answer,
+  type AnyRequest,
+  type Consistency,
+  type Request,
+  type Store,
+} from '../protocol.ts'
+import { parseAdded } from './added.ts'
 import type { Metrics } from './metrics.ts'
-import type { Answer, AnyRequest, Consistency, Request, Store } from './protocol.ts'
 import {
   failureToReply,
   type HttpAddressLookup,
@@ -11,6 +20,7 @@ import {
   stalenessHeaders,
 } from './reply.ts'
 import {
+  HttpError,
   parseClientId,
   parseCondition,
   parseConsistency,
@@ -20,6 +30,7 @@ import {
   parseQuery,
   type RequestContext,
   readBody,
+  readJsonObject,
 } from './request.ts'
 
 interface StoreOptions {
@@ -46,6 +57,21 @@ export function storeRoutes(options: StoreOptions): Routes {
     const key = parseKey(call)
     const session = sessionOf(call)
     return send(call, { op, key, value, session, ...parseCondition(call) })
+  }
+  const addedHandler = async (call: RequestContext) => {
+    const consistency = parseConsistency(
+      has,
+      parseQuery(call, ['consistency']).consistency,
+    )
+    // Ignoring it would make a conditional write unconditional.
+    if (parseCondition(call).if)
+      throw new HttpError(400, 'put the condition in the body, not in a header')
+    const rejection = consistency === 'linearizable' && rejectBeforeBody(options, call)
+    if (rejection) return rejection
+    const operation = parseAdded(await readJsonObject(call), call.kv.ADDED)
+    if (call.kv.isRead(operation)) return execute(options, call, operation, consistency)
+    const write = { ...operation, session: sessionOf(call) }
+    return execute(options, call, write, 'linearizable')
   }
   const sessionRoutes: Routes = {
     '/sessions': { POST: (call) => send(call, { op: 'register' }) },
@@ -78,6 +104,7 @@ export function storeRoutes(options: StoreOptions): Routes {
         return send(call, { op: 'delete', key, session, ...condition })
       },
     },
+    [ADDED_PATH]: { POST: addedHandler },
     ...(has.sessions && sessionRoutes),
   }
 }

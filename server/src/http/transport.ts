@@ -4,19 +4,20 @@ import { StringDecoder } from 'node:string_decoder'
 import { Agent, type Dispatcher } from 'undici'
 import type { Member } from '../members.ts'
 import type { Clock } from '../part.ts'
+import {
+  ADDED_PATH,
+  type AnyRequest,
+  type ClientFailure,
+  type ClientReply,
+  type ClientTransport,
+  type Condition,
+  type OperationNumber,
+  type Pair,
+  type Request,
+  type Result,
+  type SendOptions,
+} from '../protocol.ts'
 import type { TlsSecrets } from '../tls.ts'
-import type {
-  AnyRequest,
-  ClientFailure,
-  ClientReply,
-  ClientTransport,
-  Condition,
-  OperationNumber,
-  Pair,
-  Request,
-  Result,
-  SendOptions,
-} from './protocol.ts'
 
 /** A monotonic clock, in milliseconds since the process started. */
 export const realClock: Clock = {
@@ -78,8 +79,10 @@ export class HttpTransport implements ClientTransport {
       consistency = stale ? 'stale' : 'linearizable',
     }: SendOptions,
   ): Promise<ClientReply<R>> {
-    const operation = asked as Request
-    const request = toHttpRequest(operation, consistency)
+    const operation = hasOwnRoute(asked) ? asked : null
+    const request = operation
+      ? toHttpRequest(operation, consistency)
+      : toAddedRequest(asked, consistency)
     try {
       const response = await this.request(server, request, signal)
       return (await readReply(response, operation, onProgress)) as ClientReply<R>
@@ -115,6 +118,43 @@ export class HttpTransport implements ClientTransport {
 
   close(): Promise<void> {
     return this.agent.destroy()
+  }
+}
+
+/** The fields that our routes carry. */
+const ROUTE_FIELDS = new Map([
+  ['get', ['op', 'key', 'if']],
+  ['put', ['op', 'key', 'value', 'if', 'session']],
+  ['append', ['op', 'key', 'value', 'if', 'session']],
+  ['delete', ['op', 'key', 'if', 'session']],
+  ['list', ['op', 'prefix', 'limit']],
+  ['register', ['op']],
+  ['keep', ['op', 'client']],
+])
+
+/** False for an added operation, and for one of ours with an added field. */
+function hasOwnRoute(request: AnyRequest): request is Request {
+  const fields = ROUTE_FIELDS.get(request.op)
+  if (!fields) return false
+  return Object.entries(request).every(
+    ([name, value]) => value === undefined || fields.includes(name),
+  )
+}
+
+function toAddedRequest(
+  { session, ...operation }: AnyRequest,
+  consistency: string,
+): HttpRequest {
+  const query = consistency === 'linearizable' ? '' : `?consistency=${consistency}`
+  const headers = {
+    'Content-Type': 'application/json',
+    ...(session && idempotencyHeader(session)),
+  }
+  return {
+    method: 'POST',
+    path: ADDED_PATH + query,
+    headers,
+    body: JSON.stringify(operation),
   }
 }
 
@@ -162,27 +202,34 @@ function conditionHeaders(condition: Condition): Record<string, string> {
   throw new RangeError('over HTTP, a condition must be `version` or `absent`')
 }
 
-/** Translates a server's response. Reads the whole body to free the connection. */
+/**
+ * Translates a server's response. Reads the whole body to free the connection.
+ *
+ * @param operation null for an added one, whose result is sent whole.
+ */
 async function readReply(
   { statusCode, headers, body }: Response,
-  operation: Request,
+  operation: Request | null,
   onProgress?: () => void,
 ): Promise<ClientReply> {
   const chunks = decodeBody(body, onProgress)
-  if (statusCode === 200 && operation.op === 'list')
+  if (statusCode === 200 && operation?.op === 'list')
     return done({ kind: 'listed', pairs: await readPairs(chunks) })
   let text = ''
   for await (const chunk of chunks) text += chunk
   if (statusCode === 200 || statusCode === 201) {
-    return done(parseResult(text, headers, operation))
+    return done(operation ? parseResult(text, headers, operation) : JSON.parse(text))
   }
   if (statusCode === 307) {
     const { host } = new URL(String(headers.location))
     return { outcome: 'not done', reason: 'it is not the leader', leader: host }
   }
-  const { error, version = null, bytes } = parseErrorBody(text)
+  const { error, ...fields } = parseErrorBody(text)
+  if (!operation && 'kind' in fields) return done(fields as Result)
+  const { version = null, bytes } = fields
   const reason = error ?? `the server responded with ${statusCode}`
-  if (statusCode === 404 && canReturnAbsent(operation)) return done({ kind: 'absent' })
+  if (statusCode === 404 && operation && canReturnAbsent(operation))
+    return done({ kind: 'absent' })
   if (statusCode === 409) return done({ kind: 'too old' })
   if (statusCode === 410) return done({ kind: 'no session' })
   if (statusCode === 412) return done({ kind: 'mismatch', version })

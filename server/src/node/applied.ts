@@ -23,5 +23,7 @@ export function toAppliedChange(
   if (command === null) return null
   const entry = toEntry(command)
   if (entry.op === 'register' || entry.op === 'keep' || kv.isRead(entry)) return null
-  return { index, term, ...entry }
+  // First, and also last: an added operation may have fields with these names.
+  const position = { index, term }
+  return { ...position, ...entry, ...position }
 }

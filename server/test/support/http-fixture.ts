@@ -24,6 +24,8 @@ export interface HttpFixtureOptions {
   readonly isHandingOver?: boolean
   /** Uses the real single-server cluster for membership changes, instead of a fake. */
   readonly isSingleServer?: boolean
+  /** The server runs a program's own state machine. */
+  readonly isEmbedded?: boolean
 }
 
 /** A fake cluster that lets the test decide the outcome of each membership change. */
@@ -87,6 +89,7 @@ export class HttpFixture {
     limits,
     isHandingOver = false,
     isSingleServer = false,
+    isEmbedded = false,
     tokens,
   }: HttpFixtureOptions = {}) {
     this.single = new SingleServer({
@@ -144,6 +147,7 @@ export class HttpFixture {
       }),
       allowed: { hosts: ['10.0.0.1', 'Node-0'], origins: ['http://page.example:1'] },
       ...(tokens && { tokens: () => tokens }),
+      ...(isEmbedded && { reservedFor: () => 'one' }),
     })
   }
 

@@ -8,7 +8,7 @@ import type { Features } from '../../src/part.ts'
 
 export const PARTS = { part4, part5, part6, part7 }
 export type PartName = keyof typeof PARTS
-export const PART_NAMES = Object.keys(PARTS) as PartName[]
+const PART_NAMES = Object.keys(PARTS) as PartName[]
 
 /**
  * Defines the tests once for each part. CI runs them for all parts only with --full.

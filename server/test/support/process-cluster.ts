@@ -3,7 +3,7 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { freePorts, runHere, START_SCRIPT } from 'tools/testing'
@@ -60,6 +60,7 @@ export class CliProcess {
   /**
    * @param fileLimitKiB the maximum size of any file that it writes.
    * @param redirects in bash's syntax. They apply only along with a limit.
+   * @param part its name, or the folder of a copy.
    */
   constructor(
     args: readonly string[],
@@ -67,7 +68,7 @@ export class CliProcess {
     redirects = '',
     part = DEFAULT_PART,
   ) {
-    const nodeCommand = [process.execPath, ...NODE_ARGS, join(ROOT, part), ...args]
+    const nodeCommand = [process.execPath, ...NODE_ARGS, resolve(ROOT, part), ...args]
     const script = `ulimit -f ${fileLimitKiB}; exec "$0" "$@" ${redirects}`
     const ulimitPrefix = ['bash', '-c', script]
     const [command = '', ...rest] =

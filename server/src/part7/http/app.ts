@@ -54,7 +54,7 @@ export function createClusterApp(options: ClusterHttpOptions): HttpApp {
 function embeddedPath(path: string, cluster: string | null): string {
   const prefix = cluster && forwardingPrefix(cluster)
   if (prefix && path.startsWith(`${prefix}/`)) return path.slice(prefix.length)
-  if (!/^\/(kv|sessions|applied)(\/|$)/.test(path)) return path
+  if (!/^\/(kv|sessions|operations|applied)(\/|$)/.test(path)) return path
   throw new HttpError(
     403,
     "this server runs a program's own state machine, not the key/value store; " +

@@ -1,6 +1,4 @@
 /** Finds the method that handles an RPC, or says what test/lab.ts is missing. */
-import { operationIn } from '../../base/testlog/command.ts'
-import type { Rpc } from '../../base/testlog/event.ts'
 import { capitalize } from '../../base/testlog/text.ts'
 import type { Part, Server } from './part.ts'
 import { missingPeerMethod } from './peer.ts'
@@ -21,14 +19,10 @@ export function handleRequest<S extends Server>(
   args: unknown,
   onReply: (reply: unknown) => void,
 ): unknown {
-  const name = part.rpcs[method] ?? part.clients?.rpcs[method]
-  // A peer has no stub for an unlisted RPC, so only a client can send one.
-  if (name === undefined) {
-    throw new SetupError(
-      `a client sent the RPC ${method}, which is missing from clients.rpcs in ` +
-        `test/lab.ts; add ${method}: 'serve' there`,
-    )
-  }
+  // An operation that a reader has added goes where the first one does.
+  const clientRpcs = part.clients?.rpcs ?? {}
+  const name =
+    part.rpcs[method] ?? clientRpcs[method] ?? `${Object.values(clientRpcs)[0]}`
   const owner = ownerOf(part, server, name)
   if (owner) return (owner[name] as Handler)(args, onReply)
   const [list, place] =
@@ -36,15 +30,6 @@ export function handleRequest<S extends Server>(
   throw new SetupError(
     `${list} in test/lab.ts says that the method ${name} handles the RPC ${method}, ` +
       `but the server has no such method; write it${place}, or correct the name`,
-  )
-}
-
-/** For a client that sends a request with no RPC name. @throws SetupError */
-export function rejectUnnamedRpc(args: Rpc['args']): never {
-  const op = String(operationIn(args)?.op)
-  throw new SetupError(
-    `the operation ${op} is missing from METHODS in test/support/client.ts; ` +
-      `add ${op}: '${capitalize(op)}' there`,
   )
 }
 

@@ -8,7 +8,7 @@ import { CostModel } from './costs.ts'
 import './coverage-goals.ts'
 import { CrashTriggers } from './crash-triggers.ts'
 import { asException, withEvidence } from './evidence.ts'
-import { asUnlistedRpc, handleRequest, rejectUnnamedRpc } from './handlers.ts'
+import { asUnlistedRpc, handleRequest } from './handlers.ts'
 import { RunHistory } from './history.ts'
 import { Host } from './host.ts'
 import type { InvariantViolation } from './invariants/invariant.ts'
@@ -228,12 +228,8 @@ export class Simulation<S extends Server = Server> {
       history: this.history.clients,
       now: () => this.clock.now(),
       lifeOf: (id) => this.host(id).incarnation,
-      send: (to, method, args, onReply) => {
-        // In an event of its own, because a client may swallow what `send` throws.
-        const reject = () => this.monitor.runCheck(() => rejectUnnamedRpc(args))
-        if (typeof method === 'string') this.router.call(id, to, method, args, onReply)
-        else this.clock.setTimeout(reject, 0)
-      },
+      send: (to, method, args, onReply) =>
+        this.router.call(id, to, method, args, onReply),
       carry: (direction, server, arrive) => {
         const request = {
           method: 'HTTP',

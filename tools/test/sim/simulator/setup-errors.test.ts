@@ -2,7 +2,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { part as part3 } from '../../../../part3/test/lab.ts'
 import { part as part4 } from '../../../../part4/test/lab.ts'
-import { part as part7 } from '../../../../part7/test/lab.ts'
 import { silentLogger } from '../../../src/base/testlog/logger.ts'
 import { runSchedule } from '../../../src/sim/explore/run/run.ts'
 import { checkAgainstProto } from '../../../src/sim/harness/proto-check.ts'
@@ -93,26 +92,6 @@ test('an RPC that test/lab.ts leaves out, or that has no handler, is named', () 
   const rpcs = { ...part4.rpcs, Add: 'add' }
   expect(String(failureOf({ ...part4, rpcs }, send))).toMatch(
     /^SetupError: .* the method add handles the RPC Add, but the server has no such/,
-  )
-})
-
-test.for([
-  ['part 4', part4],
-  ['part 7', part7],
-] as const)('%s names the list that lacks an operation', async ([, part]) => {
-  const schedule = { seed: 1, servers: 1, durationMs: 500, timeouts: 0, file: null }
-  const run = (part: object, operation: object) => {
-    const clients = [{ startsAtMs: 0, gapMs: 1, operations: [operation] }]
-    const workload = { faults: [], commandsAtMs: [], clients }
-    return runSchedule(part as Part, { ...schedule, ...workload })
-  }
-  await expect(run(part, { op: 'rename', from: 'x', to: 'y' })).rejects.toThrow(
-    /^the operation rename is .* test\/support\/client\.ts; add rename: 'Rename' there$/,
-  )
-  const { Delete: _, ...rpcs } = part.clients?.rpcs ?? {}
-  const unlisted = { ...part, clients: { ...part.clients, rpcs } }
-  await expect(run(unlisted, { op: 'delete', key: 'x' })).rejects.toThrow(
-    /^a client sent the RPC Delete, .* test\/lab\.ts; add Delete: 'serve' there$/,
   )
 })
 

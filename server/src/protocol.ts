@@ -37,6 +37,9 @@ export interface AnyRequest {
   readonly session?: OperationNumber | undefined
 }
 
+/** Where an added operation is sent. */
+export const ADDED_PATH = '/operations'
+
 export type Request = (Operation | SessionRequest) & AnyRequest
 
 export interface Pair {
@@ -45,7 +48,7 @@ export interface Pair {
   readonly version: number
 }
 
-export type StoreResult =
+type StoreResult =
   | { readonly kind: 'found'; readonly value: string; readonly version: number }
   | { readonly kind: 'absent' }
   | {
@@ -61,7 +64,7 @@ export type StoreResult =
   | { readonly kind: 'mismatch'; readonly version: number | null }
   | { readonly kind: 'too long'; readonly bytes: number }
 
-export type SessionResult =
+type SessionResult =
   | { readonly kind: 'registered'; readonly client: number }
   | { readonly kind: 'kept' }
   | { readonly kind: 'no session' }
@@ -90,6 +93,7 @@ export type Failure =
 
 /** What a part's `kv.ts` exports. */
 export interface StoreRules {
+  readonly ADDED: object
   readonly MAX_VALUE_BYTES: number
   readonly ImpossibleOperation: new () => Error
   readonly holds: (condition: Condition, version: number | null) => boolean
