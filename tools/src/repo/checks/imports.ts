@@ -34,12 +34,12 @@ const FOR_PARTS = ['harness', 'http', 'part-config', 'simulator', 'testing'].map
 )
 const TOOLS_IMPORT = /(?<=\b(?:from|import)\s*\(?')(?:\.\.\/)*tools\b[^']*/g
 
-/** Checks the parts against tools/.dependency-cruiser.parts.js and `FOR_PARTS`. */
+/** Checks the parts and the server against .dependency-cruiser.parts.js and `FOR_PARTS`. */
 export async function checkPartImports(
   root: string,
   parts: readonly string[],
 ): Promise<ImportReport> {
-  const folders = parts.map((part) => `${part}/src`)
+  const folders = [...parts, 'server'].map((name) => `${name}/src`)
   const { modules, problems } = await cruise(
     root,
     '.dependency-cruiser.parts.js',

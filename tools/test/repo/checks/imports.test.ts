@@ -31,7 +31,7 @@ function partProblems(files: Files): Promise<string[]> {
     `part4/src/${file}`,
     text,
   ])
-  return problemsIn(Object.fromEntries(sources), (root) =>
+  return problemsIn({ ...Object.fromEntries(sources), 'server/src/a.ts': '' }, (root) =>
     checkPartImports(root, ['part4']),
   )
 }
@@ -84,9 +84,8 @@ test('layered imports within a part pass', async () => {
   const files = {
     'messages.ts': 'export type Term = number\n',
     'raft.ts': "export type * from './messages.ts'\n",
-    'operation/gate.ts':
-      "import type { Term } from '../raft.ts'\nexport type A = Term\n",
-    'operation/serve.ts': "import './gate.ts'\n",
+    'service.ts': "import type { Term } from './raft.ts'\nexport type A = Term\n",
+    'api.ts': "import './service.ts'\n",
   }
   expect(await partProblems(files)).toEqual([])
 })
@@ -104,7 +103,7 @@ test('a type-only cycle and an import in messages.ts are reported', async () => 
   ])
 })
 
-test('a part imports only four specifiers from the tools', async () => {
+test('a part imports only a few specifiers from the tools', async () => {
   const files = {
     'raft.ts': "import 'tools/simulator'\nimport 'tools/simulator/clock'\n",
     'a.ts': "await import('../../tools/src/b.ts')\nexport const b = 'tools/bin/b.js'\n",
@@ -120,17 +119,11 @@ test('a folder is imported only from above it', async () => {
     ['server.ts', 'rpc/a.ts'],
     ['snapshots.ts', 'storage/a.ts'],
     ['kv/b.ts', 'kv/a.ts'],
-    ['operation/node/a.ts', 'storage/a.ts'],
-    ['operation/main.ts', 'operation/cli/a.ts'],
-    ['operation/cli/a.ts', 'operation/cluster/a.ts'],
-    ['operation/http/a.ts', 'operation/errors.ts'],
+    ['api.ts', 'storage/a.ts'],
   ]
   const forbidden: [string, string][] = [
     ['kv/c.ts', 'storage/a.ts'],
-    ['operation/http/b.ts', 'operation/node/a.ts'],
-    ['operation/print.ts', 'operation/cluster/a.ts'],
     ['raft.ts', 'rpc/a.ts'],
-    ['service.ts', 'operation/errors.ts'],
     ['storage.ts', 'kv/a.ts'],
   ]
   const imports = [...allowed, ...forbidden]
@@ -140,5 +133,31 @@ test('a folder is imported only from above it', async () => {
   ])
   expect((await partProblems(files)).map((each) => each.split(':')[0])).toEqual(
     forbidden.map(([from, to]) => `part4/src/${from} → part4/src/${to}`),
+  )
+})
+
+test('in the server, only the folder for part 7 imports a part', async () => {
+  const allowed: [string, string][] = [
+    ['server/src/part7/node/a.ts', 'part7/src/raft.ts'],
+    ['server/src/part7/cli/a.ts', 'server/src/cli/a.ts'],
+    ['server/src/fixed/a.ts', 'server/src/http/a.ts'],
+  ]
+  const forbidden: [string, string][] = [
+    ['part4/src/a.ts', 'server/src/http/a.ts'],
+    ['server/src/cli/b.ts', 'server/src/part7/node/a.ts'],
+    ['server/src/fixed/b.ts', 'part7/src/raft.ts'],
+    ['server/src/part7/http/b.ts', 'server/src/part7/node/a.ts'],
+    ['server/src/part7/node/b.ts', 'part4/src/raft.ts'],
+  ]
+  const imports = [...allowed, ...forbidden]
+  const files = Object.fromEntries([
+    ...imports.map(([, to]) => [to, '']),
+    ...imports.map(([from, to]) => [from, `import '${specifierFor(from, to)}'\n`]),
+  ])
+  const problems = await problemsIn(files, (root) =>
+    checkPartImports(root, ['part4', 'part7']),
+  )
+  expect(problems.map((each) => each.split(':')[0])).toEqual(
+    forbidden.map((pair) => pair.join(' → ')),
   )
 })

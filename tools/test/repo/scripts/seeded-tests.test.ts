@@ -41,7 +41,7 @@ function seedProblems(source: string): string[] {
 
 test('every property test has a fixed seed and a fixed number of runs', () => {
   const files = readdirSync(ROOT)
-    .filter((name) => /^(part\d+|tools|playground)$/.test(name))
+    .filter((name) => /^(part\d+|server|tools|playground)$/.test(name))
     .flatMap((name) =>
       listFilesRecursively(join(ROOT, name, 'test')).map((file) =>
         join(name, 'test', file),
