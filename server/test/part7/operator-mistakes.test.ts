@@ -30,6 +30,15 @@ function mistake(
   })
 }
 
+operatorScenario(
+  'a failure would name a command that replays it',
+  1,
+  async ({ run }) => {
+    const name = `'a failure would name a command that replays it'`
+    expect(run.replay).toBe(`RAFT_SEED=${run.seed} npm test -- server/ -t ${name}`)
+  },
+)
+
 describe('an operator', () => {
   mistake('restarts a member without its data', async (op, [host, other]) => {
     const { dc } = op

@@ -177,6 +177,11 @@ export class TestRun {
   }
 
   private replayCommand(pattern: string): string {
+    // dotest.sh runs only the parts. Vitest joins a suite's name and a test's with a space.
+    if (this.part === 'server') {
+      const name = quoteTestName(pattern.replaceAll(' > ', ' '))
+      return `RAFT_SEED=${this.seed} npm test -- server/ -t ${name}`
+    }
     const network = this.network === 'grpc' ? ' --network grpc' : ''
     const variables = [
       settings.unreliableRpc ? 'RAFT_UNRELIABLE_RPC=1' : '',
