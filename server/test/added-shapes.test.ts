@@ -43,7 +43,10 @@ test.each([
 test.each([
   ['{}', 'op must be'],
   ['{"op":["clear"]}', 'op must be'],
-  ['{"op":"internal"}', 'unknown operation "internal"; declare its fields in ADDED'],
+  [
+    '{"op":"internal"}',
+    'unknown operation "internal"; this route takes only those declared in ADDED',
+  ],
   ['{"op":"register"}', 'unknown operation'],
   ['{"op":"toString"}', 'unknown operation'],
   ['{"op":"__proto__"}', 'unknown operation'],
@@ -62,6 +65,7 @@ test.each([
     'swap.pairs[0].value must be a string or null',
   ],
   ['{"op":"push","side":"up"}', 'push.side is not valid'],
+  ['{"op":"push"}', 'push.side is missing'],
 ])('%s is refused', (body, message) => {
   expect(() => parse(body)).toThrow(message)
 })

@@ -1,6 +1,6 @@
 /** `POST /operations` has the checks of `/kv`. Our own operations stand in for added ones. */
-import { afterEach, beforeEach, expect, test } from 'vitest'
-import { ADDED } from '../../part7/src/kv.ts'
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
+import { ADDED, KeyValueStore } from '../../part7/src/kv.ts'
 import { HttpFixture, headers, readError } from './support/http-fixture.ts'
 
 const PUT = { op: 'put', key: 'x', value: '1' }
@@ -61,6 +61,25 @@ test.each<[string, object, RequestInit, number]>([
   const response = await post(server, body, init)
   expect(response.status, await readError(response)).toBe(status)
   expect(server.entriesAdded).toBe(0)
+})
+
+test('a result that cannot be sent fails only its own request', async () => {
+  const server = new HttpFixture()
+  const apply = vi.spyOn(KeyValueStore.prototype, 'apply')
+  onTestFinished(() => apply.mockRestore())
+  const values = Array.from({ length: 5_000 }).fill('x'.repeat(250_000))
+  apply.mockReturnValue({ kind: 'values', values } as never)
+  expect((await post(server, { op: 'get', key: 'x' })).status).toBe(413)
+  expect((await post(server, PUT)).status).toBe(500)
+  // The listener turns this into a 500. Advancing the clock runs Raft, which must go on.
+  const failure = server
+    .send('POST', '/operations', { body: JSON.stringify(PUT) })
+    .catch(String)
+  apply
+    .mockReturnValueOnce({ kind: 'sum', sum: 1n } as never)
+    .mockReturnValue({ kind: 'absent' })
+  expect((await post(server, PUT)).status).toBe(200)
+  expect(await failure).toContain('BigInt')
 })
 
 test('it needs a token if the server does', async () => {

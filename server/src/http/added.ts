@@ -17,7 +17,7 @@ export function parseAdded(body: object, shapes: object): AnyRequest {
     throw new HttpError(400, 'op must be the name of an operation')
   const shape = ownField(shapes, op)
   if (shape === undefined) {
-    const advice = 'declare its fields in ADDED, in src/kv.ts'
+    const advice = 'this route takes only those declared in ADDED, in src/kv.ts'
     throw new HttpError(400, `unknown operation ${JSON.stringify(op)}; ${advice}`)
   }
   const reserved = RESERVED_FIELDS.find((name) => Object.hasOwn(fields, name))
@@ -35,7 +35,7 @@ function assertFinite(_: string, value: unknown): unknown {
 function check(value: unknown, shape: unknown, path: string): void {
   const invalid = (problem: string) => new HttpError(400, `${path} ${problem}`)
   if (typeof shape === 'function') {
-    if (!shape(value)) throw invalid('is not valid')
+    if (!shape(value)) throw invalid(value === undefined ? 'is missing' : 'is not valid')
   } else if (typeof shape === 'string') {
     if (!hasType(value, shape)) throw invalid(`must be a ${shape.replace('?', '')}`)
   } else if (Array.isArray(shape)) {

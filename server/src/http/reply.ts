@@ -10,6 +10,7 @@ import {
   type Result,
 } from '../protocol.ts'
 import {
+  HttpError,
   type Incoming,
   type Outgoing,
   parseCondition,
@@ -94,7 +95,8 @@ export function resultToReply(
 ): Reply {
   const result = anyResult as Result
   const whole = call.path === ADDED_PATH ? result : null
-  if (whole && ABRIDGED_KINDS.includes(result.kind)) return jsonReply(200, whole)
+  if (whole && ABRIDGED_KINDS.includes(result.kind))
+    return wholeReply(call, request, result)
   switch (result.kind) {
     case 'found':
       return checkPreconditions(call, result.version) ?? valueReply(result)
@@ -140,8 +142,31 @@ export function resultToReply(
         'this sequence number was already used for another operation',
       )
     default:
-      return jsonReply(200, result)
+      return wholeReply(call, request, result)
   }
+}
+
+/** In characters. Writing JSON blocks the server, and a short request can ask for a lot. */
+const MAX_RESULT_LENGTH = 64_000_000
+
+/** @throws HttpError as soon as it's too long. */
+function wholeReply(
+  call: RequestContext,
+  request: AnyRequest,
+  result: AnyResult,
+): Reply {
+  let length = 0
+  const body = JSON.stringify(result, (name, value) => {
+    length += name.length + (typeof value === 'string' ? value.length : 1)
+    if (length <= MAX_RESULT_LENGTH) return value
+    // A write has executed, so its client must not be told that it wasn't done.
+    const status = call.kv.isRead(request) ? 413 : 500
+    throw new HttpError(
+      status,
+      `result too long (limit ${MAX_RESULT_LENGTH} characters)`,
+    )
+  })
+  return textReply(200, 'application/json', body)
 }
 
 /** Returns null if a GET's preconditions hold for this version (RFC 9110, §13.2.2). */

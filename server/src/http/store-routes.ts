@@ -133,14 +133,17 @@ function execute(
     return { ...reply, headers: { ...reply.headers, ...staleness } }
   }
   const stopTimer = metrics.start(request.op)
-  return new Promise((resolve) => {
+  return new Promise((resolve, reject) => {
     const sendResponse = (response: Answer) => {
       stopTimer(response.outcome)
-      resolve(
-        response.outcome === 'done'
-          ? resultToReply(call, request, response.result)
-          : failureToReply(call, response, node.httpOf),
-      )
+      if (response.outcome !== 'done')
+        return resolve(failureToReply(call, response, node.httpOf))
+      try {
+        resolve(resultToReply(call, request, response.result))
+      } catch (error) {
+        // Raft is calling, and would stop the server over a result that can't be sent.
+        reject(error)
+      }
     }
     // 'close' also fires after the reply, when canceling is a no-op.
     call.outgoing.once('close', store.submit(request, sendResponse, consistency))
