@@ -1,4 +1,6 @@
 /** Finds the method that handles an RPC, or says what test/lab.ts is missing. */
+import { operationIn } from '../../base/testlog/command.ts'
+import type { Rpc } from '../../base/testlog/event.ts'
 import { capitalize } from '../../base/testlog/text.ts'
 import type { Part, Server } from './part.ts'
 import { missingPeerMethod } from './peer.ts'
@@ -19,10 +21,15 @@ export function handleRequest<S extends Server>(
   args: unknown,
   onReply: (reply: unknown) => void,
 ): unknown {
-  // An operation that a reader has added goes where the first one does.
-  const clientRpcs = part.clients?.rpcs ?? {}
   const name =
-    part.rpcs[method] ?? clientRpcs[method] ?? `${Object.values(clientRpcs)[0]}`
+    part.rpcs[method] ?? part.clients?.rpcs[method] ?? addedHandler(part, args)
+  // A peer has no stub for an unlisted RPC, so only a client can send one.
+  if (name === undefined) {
+    throw new SetupError(
+      `a client sent the RPC ${method}, which is missing from clients.rpcs in ` +
+        `test/lab.ts; add ${method}: 'serve' there`,
+    )
+  }
   const owner = ownerOf(part, server, name)
   if (owner) return (owner[name] as Handler)(args, onReply)
   const [list, place] =
@@ -31,6 +38,15 @@ export function handleRequest<S extends Server>(
     `${list} in test/lab.ts says that the method ${name} handles the RPC ${method}, ` +
       `but the server has no such method; write it${place}, or correct the name`,
   )
+}
+
+/** An operation that a reader has added goes where the first of ours does. */
+function addedHandler<S extends Server>(
+  part: Part<S>,
+  args: unknown,
+): string | undefined {
+  const isOperation = operationIn(args as Rpc['args'])
+  return isOperation ? Object.values(part.clients?.rpcs ?? {})[0] : undefined
 }
 
 /** Null unless this error comes from sending an RPC that has a handler, but isn't listed. */

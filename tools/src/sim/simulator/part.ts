@@ -100,7 +100,7 @@ interface MembershipAdapter<S> {
 }
 
 interface ClientAdapter {
-  /** Maps each client RPC name to its handler. An unlisted one gets the first handler. */
+  /** Maps each client RPC name to its handler. An added operation gets the first. */
   readonly rpcs: Readonly<Record<string, string>>
   /** The RPCs that may be delivered twice. The connection deduplicates the others. */
   readonly mayRepeat?: readonly string[]

@@ -95,6 +95,17 @@ test('an RPC that test/lab.ts leaves out, or that has no handler, is named', () 
   )
 })
 
+test('an operation that test/lab.ts leaves out still reaches the service', async () => {
+  const { Put: _, ...rpcs } = part4.clients?.rpcs ?? {}
+  const unlisted = { ...part4, clients: { ...part4.clients, rpcs } } as Part
+  const schedule = { seed: 1, servers: 1, durationMs: 500, timeouts: 0, file: null }
+  const operations = [{ op: 'put', key: 'x', value: '1' }]
+  const clients = [{ startsAtMs: 0, gapMs: 1, operations }]
+  const workload = { faults: [], commandsAtMs: [], clients }
+  const { violation } = await runSchedule(unlisted, { ...schedule, ...workload })
+  expect(violation).toBeNull()
+})
+
 test('a setup error ends a search, but in the grader it only fails the run', async () => {
   const part = { ...part3, rpcs: {} } as Part
   const schedule = { seed: 1, servers: 3, durationMs: 500, timeouts: 0, file: null }
