@@ -258,7 +258,7 @@ test('an edit of a line that we changed too stays in src, and is named in a test
   )
   expect(files.get('src/server.ts')).toContain('duplex.destroy()')
   expect(report).toMatchObject({
-    outdated: ['Server.serve'],
+    outdated: ['Server.serve', 'src/operation'],
     lost: [
       'IdentityCheck.legacyHeader in src/cluster-identity.ts',
       'KeyValueNode.hasRecentQuorum in test/lab.ts',
