@@ -23,6 +23,8 @@ export interface ParsedSources {
 
 /** What only the tests refer to. */
 const TESTED_NAMES = ['digest', 'isArriving', 'isSending', 'submit']
+/** What only the server program refers to. */
+const SERVED_NAMES = 'gauge handOver rewrite successor suggestId whenTaken'.split(' ')
 
 const LOGGER = /^[#_]?(console|logger)$/
 const LOG_FUNCTION = /^#?(trace(State|Entries)?|noteChange|d?log|debug)$/
@@ -45,7 +47,7 @@ export function parseSources(
     check ??= harmlessCodeIn(
       simulated.flatMap(visitsOf),
       filesInSrc(folder).filter(isScript).flatMap(visitsOf),
-      [...TESTED_NAMES, ...entryPoints],
+      [...TESTED_NAMES, ...SERVED_NAMES, ...entryPoints],
     )
     return check(visit)
   }
