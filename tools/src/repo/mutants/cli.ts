@@ -167,7 +167,8 @@ function filesToMutate(part: string, file: string | null): string[] {
   const sources = listFilesRecursively(join(ROOT, part, 'src')).map(
     (path) => `src/${path}`,
   )
-  if (file === null) return sources
+  // Only the server's tests reach that file, and they don't run here.
+  if (file === null) return sources.filter((path) => path !== 'src/api.ts')
   if (sources.includes(file)) return [file]
   throw new UsageError(`${part} has no file "${file}"; it has ${sources.join(', ')}`)
 }

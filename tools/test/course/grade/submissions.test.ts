@@ -36,7 +36,7 @@ function findIn(dir: string) {
 }
 
 const OURS = 'part6/exercise.json|part6/src/raft.ts'
-const REPOSITORY = `dotest.sh|${OURS}|tools/bench/snapshots.ts`
+const REPOSITORY = `dotest.sh|${OURS}|tools/bench/snapshots.ts|server/src/snapshots.ts`
 
 test.each([
   ['raft.ts', 'a'],

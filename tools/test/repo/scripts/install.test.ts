@@ -364,7 +364,9 @@ test('the package declares the dependency versions that the workspace tests', ()
 })
 
 test('every package requires the same Node version as the script', () => {
-  const folders = readdirSync(ROOT).filter((name) => /^(part\d+|tools|docs)$/.test(name))
+  const folders = readdirSync(ROOT).filter((name) =>
+    /^(part\d+|server|tools|docs)$/.test(name),
+  )
   for (const name of ['.', ...folders]) {
     const text = readFileSync(join(ROOT, name, 'package.json'), 'utf8')
     expect(JSON.parse(text).engines.node, name).toBe('^20.19.0 || >=22.12.0')

@@ -45,7 +45,7 @@ const UNREADABLE = "can't be opened; rename it if its name isn't UTF-8, or fix t
 const PART_FOLDER = /^(part\d+)(-before-\d+)?$/
 /** In a copy of this repository, these hold our code. */
 const OUR_FOLDERS =
-  /^(part\d+|tools|playground|docs|examples|scripts|puzzles|timelines)$/
+  /^(part\d+|server|tools|playground|docs|examples|scripts|puzzles|timelines)$/
 
 /** @throws UsageError if there is no code, or no way to choose among several copies. */
 export function findSubmission(
