@@ -95,7 +95,7 @@ const frames = fc
   )
 const noise = fc.uint8Array({ maxLength: 300 }).map((bytes) => Buffer.from(bytes))
 
-describeParts(['part7'], (part) => {
+describeParts(['part7'], (part, has) => {
   const run = (...args: readonly string[]) => runPart(part, args)
 
   /** Starts a cluster, and returns the address of server 0. */
@@ -204,8 +204,9 @@ describeParts(['part7'], (part) => {
       ),
       seeded(150),
     )
-    const followerRead = await request(`http://${address}/kv/keep?consistency=follower`)
-    expect(followerRead.statusCode).to.be.oneOf([200, 503])
+    const level = has.readIndex ? 'follower' : 'stale'
+    const read = await request(`http://${address}/kv/keep?consistency=${level}`)
+    expect(read.statusCode).to.be.oneOf([200, 503])
     for (const id of cluster.ids) {
       const { body } = await request(
         `http://${cluster.address(id)}/kv/keep?consistency=stale`,
