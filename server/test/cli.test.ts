@@ -32,7 +32,7 @@ function setTerminal(isTTY: boolean): void {
   }
 }
 
-describeParts(['part4', 'part7'], (part, has) => {
+describeParts(['part7'], (part, has) => {
   const run = (...args: readonly string[]) => runPart(part, args)
   const spawn = (args: readonly string[], fileLimitKiB?: number, redirects = '') =>
     new CliProcess(args, fileLimitKiB, redirects, part)

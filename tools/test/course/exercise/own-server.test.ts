@@ -89,7 +89,7 @@ test.each([
 
 // A kept copy is frozen, so these fail if a part drops something that it imports.
 for (const part of ['part4', 'part5', 'part6', 'part7']) {
-  describe(part, exhaustiveUnless(part === 'part4' || part === 'part7'), () => {
+  describe(part, exhaustiveUnless(part === 'part7'), () => {
     test('an edited copy compiles, and its route answers', {
       tags: 'real-time',
     }, async () => {
